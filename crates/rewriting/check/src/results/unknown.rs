@@ -181,16 +181,15 @@ pub(crate) fn result(
     }
     let mut result =
         after_search(model, task.property, task.goal, why, covered, &problem.seen.borrow().starts);
-    if problem.lacks_start() {
-        return result;
-    }
-
     for (id, name) in model.free_parameters() {
         if problem.seen.borrow().starts.pinned.contains(&id) {
             result.remarks.push(format!(
-                "`{name}` has too many values, so only the least was searched; `{name}=VALUE` selects another"
+                "`{name}` has too many values, so only a few were searched; `{name}=VALUE` selects another"
             ));
         }
+    }
+    if problem.lacks_start() {
+        return result;
     }
 
     let explored = std::mem::take(&mut result.details);
@@ -230,7 +229,9 @@ pub(crate) fn result(
     }
     result.details.extend(explored);
 
-    if task.gap.is_some() || task.explored.up_to_size > 0 {
+    // A check of selected sizes needs all values of the parameters.
+    let has_all_values = problem.seen.borrow().starts.pinned.is_empty();
+    if has_all_values && (task.gap.is_some() || task.explored.up_to_size > 0) {
         evidence.next_sizes = next_sizes(model, problem, task, &mut result, budget);
     }
     result

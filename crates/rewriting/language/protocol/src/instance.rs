@@ -6,7 +6,9 @@
 
 mod interned;
 mod parameters;
+mod telling_values;
 
+use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 use std::sync::OnceLock;
 
@@ -143,6 +145,8 @@ pub struct Instance<'a> {
     pub representation: Representation,
     /// The first parameter whose values were too many to try, as in "`t` of `deliver`". It is only for messages.
     pub unconfined: OnceLock<String>,
+    /// The values with which a search starts for each [pinned](crate::model::Pinned) parameter, in ascending order.
+    pub pinned: BTreeMap<VariableId, Vec<i64>>,
     pub(crate) storage: IndexVec<VariableId, Storage>,
     /// The references to the values of each value sort, which are consecutive.
     spans: IndexVec<TypeId, Option<Range<i64>>>,
@@ -224,6 +228,7 @@ impl<'a> Instance<'a> {
             .for_each(|(id, component)| members[component.component_type].push(reference(id)));
         let mut instance = Instance {
             unconfined: OnceLock::new(),
+            pinned: BTreeMap::new(),
             protocol,
             net,
             slots: IndexVec::new(),
@@ -400,6 +405,7 @@ impl<'a> Instance<'a> {
     ) -> Result<(), NotBuilt> {
         let initial = match (initial, owner) {
             _ if self.has_tables(variable) => Initial::OneOf(vec![EMPTY]),
+            _ if let Some(values) = self.pinned.get(&variable) => Initial::OneOf(values.clone()),
             (Initial::Owner, Some(owner)) => Initial::OneOf(vec![reference(owner)]),
             (Initial::Number(number), _) => Initial::OneOf(vec![self.initial_number(variable, *number)]),
             _ if self.protocol.counters.bounds.contains_key(&variable) => {

@@ -127,12 +127,13 @@ pub struct Parameters {
     pub limits: Vec<String>,
     /// For each parameter, the consequences of the assumptions that bound it from above by the sizes alone.
     pub(crate) upper_bounds: Vec<Vec<Inequality>>,
-    /// The parameters that have only their least value in an instance.
+    /// The parameters that start with only a few of their values in an instance.
     pub pinned: Pinned,
 }
 
-/// A choice of the parameters that have only their least value in an instance. The runs of such an instance are runs of
-/// the model, but it lacks others. So it can yield an initial state, a counterexample or samples, but no proof.
+/// A choice of the parameters that start with only a few of their values in an instance. The runs of such an instance
+/// are runs of the model, but it lacks others. So it can yield an initial state, a counterexample or samples, but no
+/// proof.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pinned {
     /// No parameter. An instance with too many values is not built.
@@ -140,7 +141,7 @@ pub enum Pinned {
     None,
     /// The parameters that have too many values for a search.
     Large,
-    /// All parameters. The large ones get the same values as with `Large`.
+    /// All parameters, with only their least values. The large ones have these with `Large` too.
     All,
 }
 
@@ -414,6 +415,17 @@ impl Protocol {
             body.visit(each);
         }
         self.initial.iter().chain(&self.termination).for_each(|condition| condition.visit(each));
+    }
+
+    /// Like [`Protocol::visit`], but includes the safety properties and the responses.
+    pub(crate) fn visit_with_properties(&self, each: &mut impl FnMut(&Expr)) {
+        self.visit(each);
+        for property in &self.properties {
+            property.error.visit(each);
+        }
+        for side in self.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
+            side.visit(each);
+        }
     }
 
     /// Returns the error condition `deadlock`, which excludes the states that satisfy `final when`, and those in

@@ -347,8 +347,10 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// An `init` condition has a fault, or the budget is exhausted.
     pub fn is_initial(&self, state: &State) -> Result<bool, Halt> {
+        // A pinned parameter may have any value that the assumptions allow, even if no search starts with it.
+        let is_pinned = |slot: SlotId| self.instance.pinned.contains_key(&self.instance.slots[slot].variable);
         let fits = |(slot, value): (SlotId, &i64)| match &self.instance.slots[slot].initial {
-            Initial::OneOf(values) => values.contains(value),
+            Initial::OneOf(values) if !is_pinned(slot) => values.contains(value),
             _ => self.instance.slot_type(slot).contains(*value),
         };
         Ok(state.enumerate().all(fits)

@@ -34,7 +34,8 @@ pub struct Starts {
     pub vacuous: BTreeMap<usize, RewritingTree>,
     /// The size of the smallest instance that has an initial state.
     pub smallest_nonvacuous: Option<usize>,
-    /// The parameters that had only their least value in some searched instance.
+    /// The free parameters that had only a few of their values in some searched instance. Such an instance does not
+    /// count as vacuous, since other values may have an initial state.
     pub pinned: BTreeSet<VariableId>,
     /// The first initial state.
     start: Option<Start>,
@@ -43,12 +44,10 @@ pub struct Starts {
 impl Starts {
     /// Records an instance whose initial states have been enumerated. Instances may be repeated.
     pub fn record(&mut self, protocol: &Protocol, encoded: &Encoded<'_>) {
+        let pinned =
+            encoded.system().map(|(instance, _)| instance.pinned_free_parameters()).unwrap_or_default();
         if !encoded.is_excluded() {
-            self.note(encoded.net, encoded.has_initial_state());
-        }
-        if let Some((instance, _)) = encoded.system() {
-            let is_pinned = |id: &VariableId| instance.values(instance.variable_type(*id)).nth(1).is_none();
-            self.pinned.extend(protocol.parameters.variables.iter().copied().filter(is_pinned));
+            self.note(encoded.net, encoded.has_initial_state(), pinned);
         }
 
         let Some((instance, system)) = encoded.system().filter(|_| !self.has_start(protocol)) else { return };
@@ -73,20 +72,21 @@ impl Starts {
         }
 
         let state = budget.bounded(INSTANCE_WORK, |budget| initial_state(&instance, budget))?;
-        self.note(net, state.is_some());
+        self.note(net, state.is_some(), instance.pinned_free_parameters());
         if self.start.is_none() {
             self.start = state.map(|state| checked(&instance, &state));
         }
         Ok(())
     }
 
-    fn note(&mut self, net: &Net, has_initial_state: bool) {
+    fn note(&mut self, net: &Net, has_initial_state: bool, pinned: Vec<VariableId>) {
         let size = net.components().len();
         if has_initial_state {
             self.smallest_nonvacuous = self.smallest_nonvacuous.into_iter().chain([size]).min();
-        } else {
+        } else if pinned.is_empty() {
             self.vacuous.entry(size).or_insert_with(|| net.tree().clone());
         }
+        self.pinned.extend(pinned);
     }
 
     /// Searches the least instance that the assumptions allow, and then those of some sizes, until one has an initial state.

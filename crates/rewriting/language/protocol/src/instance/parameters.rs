@@ -3,16 +3,18 @@
 use itertools::Itertools;
 use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_rules::component::TypeId;
-use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible, project};
 
 use super::{Instance, NotBuilt};
-use crate::model::{Expr, ExprKind, Pinned, Protocol, Type, UNBOUNDED, VariableId};
+use crate::model::{Expr, ExprKind, Pinned, Protocol, Type, VariableId};
 
 /// The maximum number of combinations of values of the parameters.
 const MAX_COMBINATIONS: i128 = 1 << 18;
 
-/// The number of values of a pinned parameter that are tried, since the assumptions may require a multiple of a number.
-const MAX_TRIED: usize = 100;
+/// The maximum number of combinations of values of the pinned parameters.
+const MAX_PINNED: usize = 64;
+
+/// The greatest value of a pinned parameter, unless the assumptions require more. A product of two does not overflow.
+pub(super) const MAX_VALUE: i128 = 1 << 30;
 
 const TOO_MANY: NotBuilt = NotBuilt::TooLarge("values of its parameters");
 
@@ -54,8 +56,8 @@ impl Instance<'_> {
         }
     }
 
-    /// Narrows the type of each parameter to a range that includes all values that the assumptions allow. It has at
-    /// least two values, unless the parameter is [pinned](Pinned).
+    /// Narrows the type of each parameter to a range that includes all values that the assumptions allow, unless
+    /// the parameter is [pinned](Pinned). The range has at least two values.
     pub(super) fn bound_parameters(&mut self) -> Result<(), NotBuilt> {
         let parameters = &self.protocol.parameters;
         let sizes = self.unknowns(&vec![0; parameters.variables.len()]);
@@ -66,7 +68,9 @@ impl Instance<'_> {
             let bounds = rows
                 .iter()
                 .filter_map(|row| row.value(&sizes)?.checked_div(row.coefficients[position].checked_neg()?));
-            let greatest = bounds.min().ok_or(TOO_MANY)?.clamp(1, MAX_COMBINATIONS);
+            let greatest = bounds.min().ok_or(TOO_MANY)?.clamp(1, MAX_VALUE);
+            self.types[parameters.variables[position]] = Type::range(0, greatest as i64);
+
             let is_excessive = combinations * (greatest + 1) > MAX_COMBINATIONS;
             if parameters.pinned != Pinned::None && (is_excessive || greatest > MAX_BOUND as i128) {
                 large.push(position);
@@ -75,7 +79,6 @@ impl Instance<'_> {
             } else {
                 small.push(position);
                 combinations *= greatest + 1;
-                self.types[parameters.variables[position]] = Type::range(0, greatest as i64);
             }
         }
 
@@ -85,30 +88,44 @@ impl Instance<'_> {
         self.pin(&large).ok_or(TOO_MANY)
     }
 
-    /// Narrows the parameters at `positions` to their least values, one after the other. Returns `None` on overflow.
+    /// Selects the values of the parameters at `positions`, one after the other. Returns `None` on overflow.
     fn pin(&mut self, positions: &[usize]) -> Option<()> {
         let parameters = &self.protocol.parameters;
-        let mut values = vec![None; parameters.variables.len()];
-        values.extend(self.unknowns(&[]).into_iter().map(Some));
+        let mut start = vec![None; parameters.variables.len()];
+        start.extend(self.unknowns(&[]).into_iter().map(Some));
 
+        let mut points = vec![start];
+        let mut combinations = 1;
         for &position in positions {
-            let others = (0..parameters.variables.len()).filter(|other| *other != position);
-            let rows = project(substituted(&parameters.assumptions, &values)?, others)?;
-            let mut least = 0;
-            for row in rows.iter().filter(|row| row.coefficients[position] > 0) {
-                least = least.max(-row.constant.div_euclid(row.coefficients[position]));
-            }
-
-            // If no value is allowed, any will do: the instance has no initial state.
-            for value in (least.min(i128::from(UNBOUNDED) - 1) as i64..UNBOUNDED).take(MAX_TRIED) {
-                values[position] = Some(value);
-                self.types[parameters.variables[position]] = Type::range(value, value);
-                if !is_infeasible(substituted(&parameters.assumptions, &values)?) {
-                    break;
+            let mut extended = Vec::new();
+            for mut point in points {
+                for value in self.protocol.telling_values(position, &point)? {
+                    point[position] = Some(value);
+                    extended.push(point.clone());
                 }
             }
+
+            // The first point has the least values, so it always stays.
+            let room = if parameters.pinned == Pinned::All { 1 } else { MAX_PINNED / combinations };
+            let values = extended.iter().filter_map(|point| point[position]).unique().take(room).sorted();
+            let values = values.collect_vec();
+            extended.retain(|point| point[position].is_some_and(|value| values.contains(&value)));
+            points = extended;
+            combinations *= values.len();
+
+            let variable = parameters.variables[position];
+            let greatest = self.types[variable].ends()?[1].max(*values.last()?);
+            self.types[variable] = Type::range(0, greatest);
+            self.pinned.insert(variable, values);
         }
         Some(())
+    }
+
+    /// Returns the pinned parameters, apart from those that the user has fixed.
+    pub fn pinned_free_parameters(&self) -> Vec<VariableId> {
+        let Protocol { names, variables, .. } = self.protocol;
+        let is_free = |id: &VariableId| names.constants.fixed_parameter(&variables[*id].name).is_none();
+        self.pinned.keys().copied().filter(is_free).collect()
     }
 
     /// Returns the combinations of values of the parameters that satisfy the assumptions, in lexicographic order. If
@@ -122,20 +139,10 @@ impl Instance<'_> {
                 .iter()
                 .all(|row| row.value(&unknowns).expect("the types exclude an overflow") >= 0)
         };
-        let ranges = parameters.variables.iter().map(|variable| self.values(&self.types[*variable]));
+        let ranges = parameters.variables.iter().map(|variable| match self.pinned.get(variable) {
+            Some(values) => values.clone(),
+            None => self.values(&self.types[*variable]).collect(),
+        });
         ranges.multi_cartesian_product().filter(is_allowed).collect()
     }
-}
-
-/// Replaces the unknowns of `rows` that have one of these `values`. Returns `None` on overflow.
-fn substituted(rows: &[Inequality], values: &[Option<i64>]) -> Option<Vec<Inequality>> {
-    let point = values.iter().map(|value| value.unwrap_or(0)).collect_vec();
-    let mut rows = rows.to_vec();
-    for row in &mut rows {
-        row.constant = row.value(&point)?;
-        for position in values.iter().positions(Option::is_some) {
-            row.coefficients[position] = 0;
-        }
-    }
-    Some(rows)
 }

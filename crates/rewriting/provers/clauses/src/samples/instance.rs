@@ -741,7 +741,9 @@ fn draw(
     for (id, wanted) in stored.into_iter().chain(others) {
         let ty = instance.slot_type(id);
         let mut options = match state[id] {
-            UNSET if is_initial => interpreter.initial_values(id, &state)?,
+            UNSET if is_initial || instance.pinned.contains_key(&instance.slots[id].variable) => {
+                interpreter.initial_values(id, &state)?
+            }
             UNSET => {
                 instance.values(ty).take(64).chain(ty.sort().map(|_| (ranks as i64 + 1) * UNIT)).collect()
             }

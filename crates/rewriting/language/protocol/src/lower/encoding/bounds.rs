@@ -51,7 +51,7 @@ fn note_constants(protocol: &Protocol, numbers: &mut BoundedType, start: &Estima
         _ => {}
     };
 
-    visit_with_properties(protocol, &mut note);
+    protocol.visit_with_properties(&mut note);
 
     note_reach(protocol, numbers, start, all.iter().copied().fold(0, usize::max));
 
@@ -131,16 +131,6 @@ fn computed_start(protocol: &Protocol, numbers: BoundedType) -> Estimate {
     Estimate::Greatest(starts)
 }
 
-fn visit_with_properties(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
-    protocol.visit(each);
-    for property in &protocol.properties {
-        property.error.visit(each);
-    }
-    for side in protocol.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
-        side.visit(each);
-    }
-}
-
 /// Computes [`BoundedType::is_mixed_with_size`].
 fn is_mixed_with_size(protocol: &Protocol, numbers: TypeId) -> bool {
     let grows_with_size = |part: &Expr| match &part.kind {
@@ -153,7 +143,7 @@ fn is_mixed_with_size(protocol: &Protocol, numbers: TypeId) -> bool {
     };
 
     let mut is_mixed = false;
-    visit_with_properties(protocol, &mut |part| {
+    protocol.visit_with_properties(&mut |part| {
         // A number of a range takes an unbounded type only as an operand of an addition.
         if let ExprKind::Arithmetic(_, operands) = &part.kind
             && part.ty.component() == Some(numbers)
