@@ -117,7 +117,7 @@ fn take_turn<'s>(
         due.iter().copied().filter(|position| is_ready(problem, &tasks[*position], turn)).collect_vec();
 
     let mut worker = Worker::new(problem, tasks, &ready, turn.budget);
-    let mut ended = Ok(());
+    let mut ended = problem.solved.borrow().failure.clone().map_or(Ok(()), Err);
     for class in [Class::Invariants, Class::Deadlocks] {
         if ended.is_ok() && worker.has_open_task() {
             ended = work(&mut worker, class);
@@ -126,6 +126,8 @@ fn take_turn<'s>(
     drop(worker);
 
     if let Err(Ending::Declined(Some(Obstacle::Smt(SmtGap::NotInstalled | SmtGap::Failed(_))))) = ended {
+        problem.solved.borrow_mut().failure = ended.clone().err();
+
         // The proof of any other property may need the invariants that Z3 would have proved.
         for task in tasks.iter_mut() {
             task.lacks_solver = !matches!(task.goal, Goal::Temporal(Temporal::Ltl(_)));
@@ -181,9 +183,12 @@ fn conclude(problem: &Problem<'_>, task: &mut Task<'_>, ended: &Result<(), Endin
         None => {}
     }
 
+    let is_diagnosed = matches!(task.smt_gap(), Some(SmtGap::Open(_, gap)) if gap.counterexample.is_some());
     match ended {
         Ok(()) => Err(Ending::Waiting),
         Err(Ending::Declined(_)) if matches!(task.goal, Goal::Temporal(_)) => Err(Ending::Declined(None)),
+        // A later failure, as near a time limit, must not replace the counterexample to induction.
+        Err(Ending::Declined(_)) if is_diagnosed => Err(Ending::Declined(None)),
         Err(ending) => Err(ending.clone()),
     }
 }

@@ -6,7 +6,7 @@ use paramcheck_rewriting_lemmas::inference::{Cap, Lemma};
 use paramcheck_rewriting_smt::Property;
 
 use super::Problem;
-use crate::task::{Proof, SmtGap};
+use crate::task::{Ending, Proof, SmtGap};
 
 /// The first major version of Z3 that counts as current.
 const CURRENT_MAJOR_VERSION: u32 = 5;
@@ -24,6 +24,8 @@ pub(crate) struct Solved {
     pub(crate) caps: BTreeSet<Cap>,
     /// The requests that a check as written would only repeat.
     pub(crate) checked: BTreeSet<Request>,
+    /// The end of the turn in which the program was missing or has failed. It is not started again.
+    pub(crate) failure: Option<Ending>,
     /// The version of the program, once it has replied.
     pub(crate) version: Option<String>,
 }
