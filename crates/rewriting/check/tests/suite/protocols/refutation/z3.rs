@@ -101,6 +101,18 @@ fn the_exports_of_the_examples_hold_in_real_states() {
     }
 }
 
+/// The guards of these give sets of positions, which may be empty or have all components.
+#[test]
+fn the_borders_of_sets_hold_in_real_states() {
+    for name in ["line", "buffer-ring-lemmas"] {
+        let path = format!("tests/cases/rewriting/conservation/{name}.rws");
+        assert!(validate(&corpus::read(&path).text, 30) > 0, "{name}");
+    }
+    let idle = "component N { var on: bool = false; } link next(x, y); system ring many N by next;
+        action pass(s, t: N) when next(s, t) & s.on { t.on := true; } action wake(s: N) { s.on := !s.on; }";
+    assert!(validate(idle, 30) > 0);
+}
+
 /// These have two names for one component, negative values, and negative dividends.
 #[test]
 fn the_exports_of_the_edge_cases_hold_in_real_states() {
