@@ -149,6 +149,7 @@ fn search_for_start(problem: &Problem<'_>, budget: &Budget) -> Result<(), Invali
             searched.map(|()| turn.budget.work.left())
         });
         spent += cost.work;
+        problem.has_searched_all.set(queries[0].is_open() && problem.is_exhaustible());
 
         // Only more work can get the search further.
         let (0, Some(gap)) = (searched?, &queries[0].gap) else { break };

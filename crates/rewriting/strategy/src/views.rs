@@ -127,6 +127,8 @@ pub struct Problem<'s> {
     arithmetic: OnceCell<Arithmetic>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
+    /// Whether the search for an initial state has covered all instances of a finite family.
+    pub has_searched_all: Cell<bool>,
     /// The lemmas that have been proved so far.
     established: RefCell<BTreeMap<PropertyId, guides::Established>>,
     /// The safety properties that a method needs as lemmas. The loop gives each a task, unless it has one.
@@ -160,6 +162,7 @@ impl<'s> Problem<'s> {
             arithmetic: OnceCell::new(),
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
+            has_searched_all: Cell::new(false),
             established: RefCell::default(),
             requested: RefCell::default(),
             failures: RefCell::default(),

@@ -112,7 +112,9 @@ impl Engine for AllSizes<'_> {
                 timing: Timing::Later,
             });
         }
-        if problem.lacks_start() && tasks.iter().any(|task| exhaustive(task).is_some()) {
+        let is_covered =
+            problem.has_searched_all.get() || tasks.iter().any(|task| exhaustive(task).is_some());
+        if problem.lacks_start() && is_covered {
             return Err(
                 model.no_initial_state(&crate::model::sizes::of_range(&model.core.system, &problem.sizes()))
             );
