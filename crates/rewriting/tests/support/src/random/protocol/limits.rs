@@ -143,7 +143,11 @@ impl Limit {
             Limit::Lets => excess(
                 FLAG,
                 "!big",
-                format!("{} big := t{last};", list(" ", &|i| format!("let t{i} = true;"))),
+                format!(
+                    "{} big := {};",
+                    list(" ", &|i| format!("let t{i} = true;")),
+                    list(" & ", &|i| format!("t{i}"))
+                ),
             ),
             Limit::Unrolling => {
                 excess(FLAG, format!("!big & (exists t in 0..{n}: t == {n})"), "big := true;")
