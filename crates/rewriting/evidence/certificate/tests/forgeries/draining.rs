@@ -190,6 +190,7 @@ fn a_change_needs_the_guard_and_the_branch() {
 fn a_reference_changes_only_its_target() {
     assert_never_stuck(&model("action go(p: P) { for q in P { q.a := !q.a; } }"));
     assert_stuck(&model("var r: P = any; action go(p: P) { r.a := !r.a; }"));
+    assert_stuck(&model("var r: P = any; action go(p: P) { r.a := any; }"));
 }
 
 /// Returns a model in which each component goes from `s` to `t`.
