@@ -96,7 +96,7 @@ impl Weakened {
             test::run(ALL, &case, Arc::new(source), paramcheck::default_options(), &budget).unwrap();
 
         let result = findings.results.iter().find(|it| it.property.name == case.results[0].property).unwrap();
-        let is_diagnosed = result.details.iter().any(|detail| DIAGNOSES.contains(&&*detail.key));
+        let is_diagnosed = result.details.iter().any(|detail| DIAGNOSES.contains(&detail.key));
         assert!(
             result.verdict() == Verdict::Proved || is_diagnosed,
             "without `{lemma}`: {:?}",
