@@ -94,5 +94,5 @@ fn a_lemma_that_mixes_types_of_numbers_is_a_comment() {
     let text = corpus::read_case("rewriting/explanations/costly-terms.rws").text;
     let printed = printed_by_z3(&text);
     paste(0, &text, &printed.declarations);
-    assert_eq!(printed.rejected, ["3 * term == spent"]);
+    assert_eq!(printed.rejected, ["spent == 3 * term"]);
 }
