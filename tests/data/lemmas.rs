@@ -4,9 +4,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use paramcheck::Budget;
 use paramcheck::cli::test;
 use paramcheck::languages::ALL;
+use paramcheck::{Budget, Options};
 use paramcheck_expected::Case;
 use paramcheck_interface::Verdict;
 use paramcheck_test_support::corpus;
@@ -91,9 +91,9 @@ fn weakened(mut case: Case, source: SourceFile) -> Option<Weakened> {
 impl Weakened {
     fn check(self) {
         let Weakened { case, source, lemma } = self;
+        let options = Options { shows_interim: true, ..paramcheck::default_options() };
         let budget = Budget::unlimited().with_work(WORK);
-        let findings =
-            test::run(ALL, &case, Arc::new(source), paramcheck::default_options(), &budget).unwrap();
+        let findings = test::run(ALL, &case, Arc::new(source), options, &budget).unwrap();
 
         let result = findings.results.iter().find(|it| it.property.name == case.results[0].property).unwrap();
         let is_diagnosed = result.details.iter().any(|detail| DIAGNOSES.contains(&detail.key));

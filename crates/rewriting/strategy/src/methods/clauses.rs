@@ -222,9 +222,12 @@ impl<'p, 's> Search<'p, 's> {
             claim.property.goal.is_deadlock && matches!(outcome, Outcome::Unknown(..))
         });
         let is_preview_due = is_second || has_open_deadlock && turn.round == DEADLOCK_DIAGNOSIS_ROUND;
+
+        // A time limit may end the check before the final diagnosis.
+        let is_preview_wanted = self.problem.is_watched || turn.budget.deadline.is_some();
         if is_final {
             searched = self.prover.diagnose(turn.budget)?;
-        } else if is_preview_due && self.problem.is_watched {
+        } else if is_preview_due && is_preview_wanted {
             searched = self.prover.preview(turn.budget)?;
         }
 
