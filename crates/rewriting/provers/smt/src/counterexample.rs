@@ -18,8 +18,8 @@ use crate::solver::{Answer, Solver, SolverFailure, ask_for_values, charge_for};
 use crate::term::{Term, all, any, apply, constant, equal, implies, integer, less, not, truth};
 use crate::unroll::Finite;
 
-/// The limit on the solver's work for each query.
-const LIMIT: u64 = 600_000;
+/// The limit on the solver's work for each query. Z3 5.5 needs 800,000 for `examples/variables/bank.rws`.
+const LIMIT: u64 = 1_500_000;
 
 /// The maximum number of nodes of a query, and of one that is asked in each round of inference.
 const MAX_SIZE: usize = 400_000;
