@@ -21,6 +21,7 @@ pub(crate) fn tests() -> Vec<Test> {
     let mut tests = functions![
         a_certificate_includes_both_premises,
         both_checkers_state_the_assumptions,
+        a_certificate_has_the_value_of_a_large_parameter,
         a_certificate_cannot_define_a_built_in_property,
         both_checkers_accept_every_kind_of_certificate,
         a_liveness_proof_on_the_control_expansion_is_checked_against_that_expansion
@@ -91,6 +92,20 @@ fn both_checkers_state_the_assumptions() {
         for run in certify(&model, &path) {
             assert!(run.code == 0 && run.output.contains(assumption), "{run:?}");
         }
+    }
+}
+
+fn a_certificate_has_the_value_of_a_large_parameter() {
+    let folder = folder("large-parameter");
+    let path = file(&folder, "proof.json", "");
+    for assumption in ["T <= 20000", "T == 20000 * #W", "T >= 30000 & T <= 3600000"] {
+        let text = format!(
+            "component W {{ states a; init a; a -> a; }} system many W; param T; assume {assumption};
+             var x: bool = any; init x; action keep() {{ x := x | x; }} invariant it = x;"
+        );
+        let model = file(&folder, "model.rws", text);
+        assert_eq!(run(&[&model, "-p", "it", "--certificate", &path]).code, 0, "{assumption}");
+        assert_eq!(certify(&model, &path)[0].code, 0, "{assumption}");
     }
 }
 

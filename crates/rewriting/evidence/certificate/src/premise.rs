@@ -39,7 +39,7 @@ impl Start {
     /// # Errors
     /// `state` is not an initial state of `instance`, or the budget is exhausted.
     pub fn found(instance: &Instance<'_>, state: &State, budget: &Budget) -> Result<Start, Rejection> {
-        let fixed = Interpreter::new(instance, budget).with_numbers().partial();
+        let fixed = unwritten(&Interpreter::new(instance, budget).with_numbers());
         let tree = print_term(&instance.protocol.architecture, instance.net.tree());
         let mut written = InitialState { instance: tree, values: Vec::new() };
         for slot in fixed.indices().filter(|slot| fixed[*slot] == UNSET) {
@@ -94,7 +94,7 @@ impl Start {
     fn check(instance: &Instance<'_>, written: InitialState, budget: &Budget) -> Result<Start, Rejection> {
         // An over-approximation of numbers can have initial states that the imported model lacks.
         let interpreter = Interpreter::new(instance, budget).with_numbers();
-        let mut state = interpreter.partial();
+        let mut state = unwritten(&interpreter);
 
         // Each slot with several initial values gets one of its type.
         let mut values = written.values.iter();
@@ -119,6 +119,18 @@ impl Start {
             Err(Halt::Unset | Halt::Unbound) => unreachable!("every slot has a value"),
         }
     }
+}
+
+/// Returns the values that a certificate omits. It has those of all parameters, whether or not a search has pinned them.
+fn unwritten(interpreter: &Interpreter<'_>) -> State {
+    let instance = interpreter.instance;
+    let mut state = interpreter.partial();
+    for (id, slot) in instance.slots.enumerate() {
+        if instance.protocol.parameters.variables.contains(&slot.variable) {
+            state[id] = UNSET;
+        }
+    }
+    state
 }
 
 fn invalid(problem: impl Into<String>) -> Rejection {
