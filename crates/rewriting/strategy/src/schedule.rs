@@ -152,7 +152,8 @@ fn search_for_start(problem: &Problem<'_>, budget: &Budget) -> Result<(), Invali
         problem.has_searched_all.set(queries[0].is_open() && problem.is_exhaustible());
 
         // Only more work can get the search further.
-        let (0, Some(gap)) = (searched?, &queries[0].gap) else { break };
+        let has_work_left = searched? > 0;
+        let Some(gap) = queries[0].gap.as_ref().filter(|_| !has_work_left) else { break };
         first = gap.size.max(first);
     }
     Ok(())

@@ -20,7 +20,9 @@ impl Protocol {
     pub(super) fn telling_values(&self, position: usize, point: &[Option<i64>]) -> Option<Vec<i64>> {
         let Parameters { variables, assumptions, .. } = &self.parameters;
         let others = (0..variables.len()).filter(|other| *other != position);
-        let (mut least, mut greatest) = (0, MAX_VALUE);
+
+        let mut least = 0;
+        let mut greatest = MAX_VALUE;
         for row in project(substituted(assumptions, point)?, others)? {
             match row.coefficients[position] {
                 0 => {}
