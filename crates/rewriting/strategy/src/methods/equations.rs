@@ -22,7 +22,9 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     Box::new(move |tasks, due, turn| {
         require(problem.tuning.uses_clauses() && has_counters)?;
         let view = metered(turn.budget, SAMPLES, |budget| problem.reduce(budget))?;
-        search.get_or_insert_with(|| Search::new(view, tasks)).resume(tasks, due, turn)
+        let attempts = search.get_or_insert_with(|| Search::new(view, tasks)).resume(tasks, due, turn);
+        problem.copy_failures(&view.properties);
+        attempts
     })
 }
 

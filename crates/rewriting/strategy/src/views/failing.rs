@@ -41,6 +41,17 @@ impl Problem<'_> {
         self.failures.borrow_mut().decided.insert(property.to_owned());
     }
 
+    /// Adds the record of a problem with the same properties and steps, such as the one without counters.
+    pub(crate) fn copy_failures(&self, other: &Problem<'_>) {
+        let found = other.failures.borrow();
+        for (invariant, steps) in &found.steps {
+            for step in steps {
+                self.note_not_preserved(invariant, step);
+            }
+        }
+        self.failures.borrow_mut().decided.extend(found.decided.iter().cloned());
+    }
+
     /// Returns the failing steps for the result of the property `id`, in source order.
     ///
     /// Each of the `selected` properties gets its own. The first open invariant or deadlock among them also gets those of
