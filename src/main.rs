@@ -11,6 +11,9 @@ fn main() -> std::process::ExitCode {
         return exit;
     }
 
+    let filter = env_logger::Env::new().filter_or("PARAMCHECK_LOG", "off");
+    env_logger::Builder::from_env(filter).format_target(false).init();
+
     let arguments: Vec<_> = std::env::args_os().collect();
     #[cfg(target_os = "linux")]
     paramcheck::cli::limit_reservations(&arguments);

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use itertools::Itertools;
+use log::{debug, info};
 use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_driver::share;
@@ -203,7 +204,7 @@ fn slots(round: usize) -> impl Iterator<Item = Slot> {
 }
 
 /// The work that a method may do.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Allowance {
     Units(u64),
     Unlimited,
@@ -377,6 +378,8 @@ impl<'p, 's> Scheduler<'p, 's> {
             let shares_time = row.role == Role::SetProver && allowance == Allowance::Unlimited;
             let budget = &share(budget, if shares_time { groups.len() - done } else { 1 });
 
+            let mut names = due.iter().map(|position| &self.tasks[*position].property.name);
+            debug!("{}: round {} allows {allowance:?} for {}", row.name, slot.round, names.join(", "));
             let (attempts, cost) = run(slot, allowance, budget, |turn| match row.start {
                 Start::Joint(start) => {
                     let method = state.joint.get_or_insert_with(|| start(self.problem));
@@ -442,6 +445,7 @@ impl<'p, 's> Scheduler<'p, 's> {
         let task = &mut self.tasks[position];
 
         if let Some(outcome) = outcome(&attempt, cost) {
+            info!("{}: {outcome} for `{}` (work {})", TABLE[row].name, task.property.name, cost.work);
             task.log.push(Record {
                 method: TABLE[row].name.to_owned(),
                 work: cost.work,

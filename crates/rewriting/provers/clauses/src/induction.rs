@@ -19,6 +19,7 @@ mod infer;
 mod instances;
 mod least;
 mod links;
+mod logging;
 mod stuck;
 mod topology;
 mod views;

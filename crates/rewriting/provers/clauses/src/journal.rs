@@ -17,13 +17,21 @@ pub(crate) const BACKWARD_WITNESS: &str = "backward-witness";
 pub(crate) const INFERENCE: &str = "inference";
 
 /// The names of the attempts that [`Options::skipped`](crate::Options::skipped) may list.
-pub const ATTEMPTS: [&str; 7] =
-    [AS_WRITTEN, BACKWARD, BACKWARD_DEADLOCK, BACKWARD_LONG, BACKWARD_NARROW, BACKWARD_WITNESS, INFERENCE];
+pub const ATTEMPTS: [&str; 8] = [
+    SAMPLING,
+    AS_WRITTEN,
+    BACKWARD,
+    BACKWARD_DEADLOCK,
+    BACKWARD_LONG,
+    BACKWARD_NARROW,
+    BACKWARD_WITNESS,
+    INFERENCE,
+];
 
 /// The total of all attempts with one name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// One of [`ATTEMPTS`], or `sampling` for the first random walks.
+    /// One of [`ATTEMPTS`].
     pub name: &'static str,
     /// The work, in budget checks.
     pub work: u64,

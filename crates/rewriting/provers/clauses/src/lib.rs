@@ -13,7 +13,8 @@
 //! describes the method.
 //!
 //! Each module uses only those before it: `tuning`, `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
-//! `defined`, `journal`, `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results.
+//! `defined`, `journal`, `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results,
+//! and the former also serves the log.
 
 mod cover;
 mod cube;

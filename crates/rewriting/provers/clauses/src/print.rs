@@ -162,6 +162,12 @@ impl<'a> Printer<'a> {
         lines
     }
 
+    /// Writes one clause, whether or not the language can express it.
+    pub(crate) fn clause(&self, cube: &Cube) -> String {
+        let printer = Printer { theory: &self.decoded_theory(), ..*self };
+        joined(printer.invariants(&printer.decoded(cube)).into_iter(), " & ", "true")
+    }
+
     /// Returns the lines for the clauses about variables. The theory has been [decoded](Printer::decoded_theory).
     fn clauses(&self, clauses: &[&Cube], numbers: &mut RangeFrom<usize>) -> Vec<String> {
         let mut expressible = Vec::new();

@@ -17,9 +17,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
 use itertools::Itertools;
+use log::debug;
 use paramcheck_base::define_index;
 use paramcheck_base::graph::reachable;
-use paramcheck_base::index::IndexVec;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
@@ -33,9 +34,10 @@ use crate::cover::{ClauseId, Cover};
 use crate::cube::{Cube, Elements, Literal, Pattern};
 use crate::effort::Effort;
 use crate::preimage::{Expander, Region, Scope};
+use crate::print::Printer;
 use crate::samples::{Among, Hit, Samples};
 use crate::tuning::caution::CAUTIOUS_AFTER;
-use crate::tuning::resampling::{MAX_EXTRA_STEPS, MAX_STEPS};
+use crate::tuning::resampling::{EXTRA_STEPS_PARTS, MAX_EXTRA_STEPS, MAX_STEPS};
 use crate::witnesses::blockers;
 use crate::{DirectEngine, Obstacle, Property};
 
@@ -186,6 +188,10 @@ pub(crate) struct Search<'a> {
     /// The relations with which an uncovered cube is completed.
     pub(crate) relations: Vec<FieldId>,
     pub(crate) properties: Vec<Property<'a>>,
+    /// Their names in the log.
+    pub(crate) names: Vec<&'a str>,
+    /// The greatest work on one obligation that the log has reported.
+    pub(crate) most_work: u64,
     direct_engine: Box<dyn DirectEngine + 'a>,
     clauses: IndexVec<ClauseId, Clause>,
     bad_cubes: IndexVec<ToBlockId, BadCube>,
@@ -216,17 +222,20 @@ pub(crate) struct Search<'a> {
 impl<'a> Search<'a> {
     pub(crate) fn new(
         samples: Samples<'a>,
-        properties: Vec<Property<'a>>,
+        properties: Vec<(&'a str, Property<'a>)>,
         direct_engine: Box<dyn DirectEngine + 'a>,
         effort: Effort,
         movers: crate::Movers,
     ) -> Self {
+        let (names, properties) = properties.into_iter().unzip();
         Search {
             theory: samples.translation.theory.clone(),
             effort,
             samples,
             relations: Vec::new(),
             properties,
+            names,
+            most_work: 0,
             direct_engine,
             clauses: IndexVec::new(),
             bad_cubes: IndexVec::new(),
@@ -278,7 +287,16 @@ impl<'a> Search<'a> {
         Proof { clauses: cubes(Role::Invariant), starts: cubes(Role::Start), ..Proof::default() }
     }
 
+    /// Returns the claim that no state is in `cube`, for the log.
+    pub(crate) fn clause_text(&self, cube: &Cube) -> String {
+        Printer::new(self.samples.translation, &self.theory).clause(&cube.export())
+    }
+
     fn add(&mut self, role: Role, cube: Cube) -> ClauseId {
+        if role == Role::Invariant {
+            debug!("backward: adds clause {}: {}", self.clauses.len(), self.clause_text(&cube));
+        }
+
         let pattern = Pattern::new(&self.theory, &cube);
         self.clauses.push(Clause {
             role,
@@ -452,7 +470,8 @@ impl<'a> Search<'a> {
             }
             Err(Interrupt::Refuted) => {
                 if !self.is_cautious() {
-                    self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
+                    self.samples
+                        .explore(|steps| (steps / EXTRA_STEPS_PARTS).min(MAX_EXTRA_STEPS), &self.effort)?;
                 }
                 self.wrong_candidates += 1;
                 self.purge();
@@ -600,6 +619,7 @@ impl<'a> Search<'a> {
                 clause.is_refuted =
                     is_candidate && instance.contains(&self.theory, &clause.pattern, &rows, &self.effort);
                 if clause.is_refuted {
+                    debug!("backward: a sample refutes clause {}", id.index());
                     self.reliability.record_refutation(&clause.cube);
                 }
                 !clause.is_refuted

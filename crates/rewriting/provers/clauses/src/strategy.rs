@@ -61,14 +61,14 @@ pub struct Prover<'a> {
 }
 
 impl<'a> Prover<'a> {
-    /// Creates a prover. It does no work yet.
+    /// Creates a prover for some properties, each with its name in the log. It does no work yet.
     pub fn new(
         translation: &'a Translation<'a>,
-        properties: Vec<Property<'a>>,
+        properties: Vec<(&'a str, Property<'a>)>,
         direct_engine: Box<dyn DirectEngine + 'a>,
         options: Options,
     ) -> Self {
-        let conditions = properties.iter().filter_map(|property| match property.source {
+        let conditions = properties.iter().filter_map(|(_, property)| match property.source {
             SafetyGoal::Condition(error) => Some(error),
             SafetyGoal::Fault => None,
         });
@@ -151,10 +151,14 @@ impl<'a> Prover<'a> {
         let Prover { search, endings, journal, .. } = self;
 
         journal.begin(search, endings);
-        search.effort.allow(SAMPLING_WORK);
-        let prepared = relations::prepare(search, self.depth);
-        let has_samples = search.effort.unless_spent(prepared)? == Some(true);
-        journal.record(SAMPLING, true, search, endings);
+        search.relations = relations::tested(search);
+        let mut has_samples = false;
+        if !journal.skips(SAMPLING) {
+            search.effort.allow(SAMPLING_WORK);
+            let sampled = relations::sample(search, self.depth);
+            has_samples = search.effort.unless_spent(sampled)? == Some(true);
+            journal.record(SAMPLING, true, search, endings);
+        }
 
         if !journal.skips(AS_WRITTEN) {
             self.needs_second_pass = self.depth != Depth::Written;

@@ -18,6 +18,8 @@ pub(crate) mod first_instances {
     pub(crate) const FEW_INSTANCES: usize = 5;
     /// The work after which no further size is tried for a first sample.
     pub(crate) const FIRST_SAMPLE_WORK: u64 = 30_000_000;
+    /// The percentage of all pairs of components from which a partial order counts as total, so that clauses do not use it.
+    pub(crate) const NEARLY_TOTAL_PERCENT: usize = 90;
 }
 
 /// The division of work between the backward search, which `cubicle/flash.cub` needs, and inference, which
@@ -93,6 +95,8 @@ pub(crate) mod variants {
     pub(crate) const VARIANTS_WORK: u64 = 100_000_000;
     /// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
     pub(crate) const MAX_ABSTRACT_SAMPLES: usize = 12;
+    /// The number of candidates for which an attempt may ignore one further guard.
+    pub(crate) const CANDIDATES_PER_ABSTRACT_SAMPLE: usize = 30;
 }
 
 /// Random walks that prefer new states and rare actions.
@@ -105,6 +109,13 @@ pub(crate) mod walks {
     pub(crate) const MAX_REPEATS: usize = 3;
     /// The number of random successors among which a step chooses.
     pub(crate) const CANDIDATES: usize = 3;
+    /// The number of steps without a new state that end a series of walks, besides one step for every two samples.
+    pub(crate) const MIN_FRUITLESS_STEPS: usize = 100;
+    /// The number of steps from which a series draws initial states, as the first series of an instance always does.
+    pub(crate) const MIN_STEPS_FOR_STARTS: usize = 10 * WALK;
+    /// The least number of those initial states, and the number of steps for each further one.
+    pub(crate) const FIRST_STARTS: usize = 4;
+    pub(crate) const STEPS_PER_START: usize = 20 * WALK;
 }
 
 /// Walks that begin at a sample with a new triple of values.
@@ -151,7 +162,8 @@ pub(crate) mod swarm {
 pub(crate) mod resampling {
     /// The number of steps of all walks above which growing clauses cause no further walks.
     pub(crate) const MAX_STEPS: usize = 50_000;
-    /// The maximum number of steps that each instance gets after a wrong candidate.
+    /// After a wrong candidate, each instance gets one of this many parts of its steps so far, up to a maximum.
+    pub(crate) const EXTRA_STEPS_PARTS: usize = 50;
     pub(crate) const MAX_EXTRA_STEPS: usize = 150;
 }
 
@@ -306,6 +318,18 @@ pub(crate) mod screening {
     /// The work of a brief refutation, and of a long one.
     pub(crate) const BRIEF_WORK: u64 = 2_000_000;
     pub(crate) const LONG_WORK: u64 = 20_000_000;
+}
+
+/// The size of the candidates of inference. Only the last round has large ones.
+pub(crate) mod templates {
+    /// The maximum numbers of elements and of literals of a candidate.
+    pub(crate) const MAX_ELEMENTS: usize = 4;
+    pub(crate) const MAX_LITERALS: usize = 4;
+    /// The number of indices of an array from which a candidate may have one further element.
+    pub(crate) const MANY_INDICES: usize = 4;
+    /// The maximum numbers in the last round.
+    pub(crate) const LAST_MAX_ELEMENTS: usize = 5;
+    pub(crate) const LAST_MAX_LITERALS: usize = 6;
 }
 
 /// Rounds of candidates with more and more defined atoms.

@@ -15,6 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
+use log::info;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
@@ -43,7 +44,7 @@ const MAX_ROUNDS: Cap = Cap { items: "rounds", maximum: 30 };
 const STEPS_PER_ACTION: usize = 20;
 
 /// The work for sampling, and again for filling each table, in budget checks.
-const SAMPLING_WORK: u64 = 3_000;
+const SAMPLING_WORK: Cap = Cap { items: "units of work for sampling", maximum: 3_000 };
 
 /// A limit that has kept the inference from trying some lemmas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,7 +57,7 @@ pub struct Cap {
 
 impl Cap {
     /// Shortens a list of its items. If that drops any, the cap is added to the `reached` ones.
-    fn apply<T>(self, list: &mut Vec<T>, reached: &mut BTreeSet<Cap>) {
+    pub(crate) fn apply<T>(self, list: &mut Vec<T>, reached: &mut BTreeSet<Cap>) {
         if list.len() > self.maximum {
             list.truncate(self.maximum);
             reached.insert(self);
@@ -203,6 +204,7 @@ impl<'a> Inference<'a> {
         let properties = stated.iter().map(|property| **property).chain(lemmas).collect_vec();
         let mut export = Export::new(self.protocol, &properties, budget).map_err(Failure::NoExport)?;
         let gaps = export.smallest_gaps(&positions, solver)?;
+        info!("z3: round {} of inference, counterexamples to induction: {}", self.rounds, gaps.len());
         if gaps.is_empty() {
             return Ok(ControlFlow::Break(()));
         }
@@ -214,6 +216,7 @@ impl<'a> Inference<'a> {
             if !self.learn(&gap, property.is_none(), budget)?
                 && let Some(property) = property
             {
+                info!("z3: no lemma excludes the counterexample to `{}`", property.name);
                 let own = Hopeless { name: property.name.to_owned(), gap };
                 if property.is_invariant() && property.name != BUILT_IN_LEMMA {
                     self.blamed.get_or_insert_with(|| own.clone());
@@ -249,6 +252,7 @@ impl<'a> Inference<'a> {
                 .separate(interpreter, state, budget)?
                 .and_then(|invariant| Lemma::new(self.protocol, invariant))
             {
+                info!("z3: adds the lemma {}", lemma.text);
                 self.lemmas.push(lemma);
                 return Ok(true);
             }
@@ -263,8 +267,12 @@ impl<'a> Inference<'a> {
                     None => table.add_start(&before),
                 }
             }
-            self.lemmas
-                .retain(|lemma| lemma.is_proved || !lemma.is_violated(interpreter, target.unwrap_or(state)));
+
+            let last = target.unwrap_or(state);
+            let is_refuted = |lemma: &mut Lemma| !lemma.is_proved && lemma.is_violated(interpreter, last);
+            for lemma in self.lemmas.extract_if(.., is_refuted) {
+                info!("z3: drops the lemma {}", lemma.text);
+            }
         }
         Ok(false)
     }
@@ -320,14 +328,20 @@ impl<'a> Inference<'a> {
         let mut samples = Samples::new(self.protocol, self.signature.clone());
 
         // The limit on work only ends the sampling.
-        let _ = budget.bounded(SAMPLING_WORK, |budget| samples.complete(budget));
+        let work = SAMPLING_WORK.maximum as u64;
+        let mut is_complete = budget.bounded(work, |budget| samples.complete(budget)).is_ok();
         for scope in vocabulary.scopes(&mut self.caps) {
             let mut table = Table::new(self.protocol, scope, &mut self.caps);
-            let _ = budget.bounded(SAMPLING_WORK, |budget| fill(&mut table, &samples, budget));
+            is_complete &= budget.bounded(work, |budget| fill(&mut table, &samples, budget)).is_ok();
             self.tables.push(table);
         }
         self.constants = vocabulary.constants;
-        budget.check()
+
+        budget.check()?;
+        if !is_complete {
+            self.caps.insert(SAMPLING_WORK);
+        }
+        Ok(())
     }
 }
 

@@ -14,6 +14,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use itertools::Itertools;
+use log::info;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::check::ranking::read_set;
@@ -28,6 +29,7 @@ use rustc_hash::FxHashMap;
 
 use self::examples::Examples;
 use crate::candidates::{ALL, Candidates};
+use crate::explain;
 use crate::samples::Samples;
 use crate::waits::{Members, Move, Point, Table, Waits};
 
@@ -82,11 +84,16 @@ pub fn conjecture(
         if !(is_first && !hinted.is_empty() && search.saturate(hinted, None)?) {
             search.restart();
             if !search.saturate(candidates.simple_ranks(), Some(candidates.compound_ranks()))? {
-                return Err(search.gap()?);
+                let gap = search.gap()?;
+                info!("ranking: no argument fits the samples: {}", explain::gap(monitor, &gap));
+                return Err(gap);
             }
         }
         search.prune()?;
-        Ok(search.argument())
+
+        let argument = search.argument();
+        info!("ranking: conjectures this argument:\n{}", explain::argument(monitor, &argument).join("\n"));
+        Ok(argument)
     })
 }
 

@@ -10,6 +10,7 @@ mod testing;
 use std::collections::VecDeque;
 
 use itertools::Itertools;
+use log::{debug, info};
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::threshold::Time;
@@ -173,6 +174,10 @@ impl Prover<'_, '_> {
                 self.advance(task, long)
             }
             Stage::GiveUp => {
+                info!(
+                    "inference: {}: undecided after all attempts",
+                    self.claims.statement(self.search, task)
+                );
                 self.reject(task.claim);
                 Ok(true)
             }
@@ -420,6 +425,7 @@ impl Prover<'_, '_> {
         let formula = defined::clause(&self.search.theory, &cube);
         let is_new = self.claims.lemmas().all(|(_, lemma)| lemma.formula != formula);
         if is_new {
+            debug!("inference: adds candidate {}: {}", self.claims.all.len(), self.search.clause_text(&cube));
             let pattern = Box::new(Pattern::new(&self.search.theory, &cube));
             self.claims.add_lemma(self.search, Source::Candidate(cube, pattern), formula);
         }

@@ -13,6 +13,7 @@ use paramcheck_base::limits::Stop;
 use super::counterexample::{Impasse, Moment};
 use super::{Claims, Endings, ObligationKind, Task};
 use crate::Depth;
+use crate::journal::AS_WRITTEN;
 use crate::print::Printer;
 use crate::refute::Sketch;
 use crate::search::{Ending, Search};
@@ -137,12 +138,21 @@ impl Written {
         let before = search.effort.spent();
         let mut attempts = Attempts::new(search, &mut self.claims, &mut self.instances, task);
         let ended = attempts.run(persistence)?;
+        let sketch = attempts.sketch;
+        let work = search.effort.spent() - before;
+
+        let outcome = match ended {
+            Ended::Settled => "proved",
+            Ended::Bypassed => "no longer needed",
+            Ended::Satisfiable => "fails",
+            Ended::Undecided => "undecided",
+        };
+        self.claims.log(search, AS_WRITTEN, task, outcome, work);
         if ended == Ended::Settled {
             return Ok(());
         }
 
-        let sketch = attempts.sketch;
-        self.wasted += search.effort.spent() - before;
+        self.wasted += work;
         if ended == Ended::Bypassed {
             return Ok(());
         }

@@ -16,6 +16,7 @@ use crate::cube::{Cube, ElementSet, Elements, Literal, Pattern, bits, is_static,
 use crate::samples::{Among, Hit};
 use crate::tuning::caution::LONG_CANDIDATE;
 use crate::tuning::distant_components::MAX_EMBEDDINGS;
+use crate::tuning::variants::CANDIDATES_PER_ABSTRACT_SAMPLE;
 
 /// An escape with all relations among its components. Its components come first, and all its values are held.
 pub(super) struct Leaf {
@@ -192,7 +193,8 @@ impl<'s> Search<'s> {
     /// Whether the attempt has had too many abstract samples. A long search may have a few more, from its unlucky
     /// candidates.
     pub(crate) fn has_too_many_abstract_samples(&self) -> bool {
-        self.attempt.max_abstract_samples.is_some_and(|most| self.forced.len() > most + self.candidates / 30)
+        let extra = self.candidates / CANDIDATES_PER_ABSTRACT_SAMPLE;
+        self.attempt.max_abstract_samples.is_some_and(|most| self.forced.len() > most + extra)
     }
 
     fn count_candidate(&mut self) -> Result<(), Stop> {

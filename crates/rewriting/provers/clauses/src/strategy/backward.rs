@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 
 use itertools::Itertools;
+use log::info;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
 use paramcheck_rewriting_rules::error::structure::Relation;
@@ -354,6 +355,10 @@ impl Backward {
         if matches!(job.stage, Stage::Joint | Stage::Long { .. }) {
             self.witnesses.clone_from(&job.attempt.witnesses);
         }
+        let names = job.positions.iter().map(|position| search.names[*position]).join(", ");
+        let witnesses = job.attempt.witnesses.len();
+        info!("{}: begins for {names}, with {witnesses} witness variables", job.stage.name());
+
         self.obstacles.clear();
         search.begin(&job.positions, job.attempt.clone());
         self.running = Some(job);
@@ -362,6 +367,7 @@ impl Backward {
     /// Runs a job until it ends or must pause, and records its results.
     fn run(&mut self, job: Job, search: &mut Search<'_>, endings: &mut [Option<Ending>]) -> Result<(), Stop> {
         for (position, ending) in search.resume(endings)? {
+            info!("{}: `{}` {}", job.stage.name(), search.names[position], describe(search, &ending));
             let Ending::Failed(obstacle) = &ending else {
                 endings[position] = Some(ending);
                 continue;
@@ -442,6 +448,24 @@ impl Backward {
         }
         self.jobs.push_front(job);
         Ok(())
+    }
+}
+
+/// Says how an attempt has ended for a property, for the log.
+fn describe(search: &Search<'_>, ending: &Ending) -> String {
+    match ending {
+        Ending::Proved(_) => "is proved".to_owned(),
+        Ending::Violated(_) => "is violated".to_owned(),
+        Ending::Failed(Obstacle::Blocked(steps)) => {
+            let names = steps.iter().map(|step| &search.theory.steps[*step].name);
+            format!("depends on the universal guards of {}", names.format(", "))
+        }
+        Ending::Failed(Obstacle::Width(_)) => "needs ever wider clauses".to_owned(),
+        Ending::Failed(Obstacle::Deadlock) => "has states in which no step is known to be enabled".to_owned(),
+        Ending::Failed(Obstacle::Start) => "depends on an open claim about the initial states".to_owned(),
+        Ending::Failed(Obstacle::Effort) => {
+            format!("reaches a limit, after {} wrong candidates", search.wrong_candidates)
+        }
     }
 }
 

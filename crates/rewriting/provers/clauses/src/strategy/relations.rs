@@ -10,11 +10,10 @@ use crate::Depth;
 use crate::cube::{Element, Literal, is_link, is_value_sort, set_of};
 use crate::induction::topology_relations;
 use crate::search::Search;
-use crate::tuning::first_instances::{FEW_INSTANCES, FIRST_SAMPLE_WORK};
+use crate::tuning::first_instances::{FEW_INSTANCES, FIRST_SAMPLE_WORK, NEARLY_TOTAL_PERCENT};
 
-/// Sets the relations of `search`, and opens instances that tell them apart. Returns whether there is a sample.
-pub(super) fn prepare(search: &mut Search<'_>, depth: Depth) -> Result<bool, Stop> {
-    search.relations = tested_relations(search);
+/// Opens instances that tell the relations of `search` apart, and adds orders to these. Returns whether there is a sample.
+pub(super) fn sample(search: &mut Search<'_>, depth: Depth) -> Result<bool, Stop> {
     if depth == Depth::Written && (search.relations.is_empty() || topology_relations(search).is_empty()) {
         return Ok(false);
     }
@@ -36,7 +35,7 @@ pub(super) fn prepare(search: &mut Search<'_>, depth: Depth) -> Result<bool, Sto
 }
 
 /// Returns the relations that the model or a property mentions.
-fn tested_relations(search: &Search<'_>) -> Vec<FieldId> {
+pub(super) fn tested(search: &Search<'_>) -> Vec<FieldId> {
     let theory = &search.theory;
     let mut formulas = vec![&theory.initial];
     formulas.extend(theory.steps.iter().flat_map(|step| step.formulas()));
@@ -75,7 +74,7 @@ fn orders(search: &Search<'_>) -> Vec<FieldId> {
     let theory = &search.theory;
     let links = search.relations.iter().filter(|field| is_link(theory, **field));
     let mut known = links.map(|link| extension(search, *link)).collect_vec();
-    let nearly_total = active_pairs(search, &extension(search, theory.left)) * 9 / 10;
+    let nearly_total = active_pairs(search, &extension(search, theory.left)) * NEARLY_TOTAL_PERCENT / 100;
 
     let mut orders = Vec::new();
     for (id, field) in theory.fields.enumerate() {

@@ -44,7 +44,8 @@ fn prove(items: &str, depth: Depth, work: u64) -> Outcome {
     for invariant in &protocol.properties {
         let source = SafetyGoal::Condition(&invariant.error);
         let goal = translation.goal(source).unwrap();
-        properties.push(Property { source, goal, is_wanted: properties.is_empty(), is_obligation: false });
+        let property = Property { source, goal, is_wanted: properties.is_empty(), is_obligation: false };
+        properties.push((invariant.name.as_str(), property));
     }
 
     let options = Options { depth, ..Options::default() };

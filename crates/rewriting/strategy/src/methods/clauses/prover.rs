@@ -129,7 +129,7 @@ impl<'a> ClauseProver<'a> {
         let starts = Rc::default();
         let engine =
             Starts { skeleton, decider: Decider::new(&skeleton.system), decided: Rc::clone(&starts) };
-        let properties = claims.iter().map(|claim| claim.property.clone()).collect();
+        let properties = claims.iter().map(|claim| (claim.name, claim.property.clone())).collect();
         ClauseProver {
             translation,
             claims,

@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use log::info;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{Formula, Update};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Step};
@@ -22,6 +23,9 @@ use crate::search::{Ending, Search};
 use crate::tuning::atoms::{INVARIANTS_SHARE, ROUND_WORK};
 use crate::tuning::inference_walks::PATIENCE;
 use crate::tuning::profiles::MAX_EARLY_COMMANDS;
+use crate::tuning::templates::{
+    LAST_MAX_ELEMENTS, LAST_MAX_LITERALS, MANY_INDICES, MAX_ELEMENTS, MAX_LITERALS,
+};
 use crate::witnesses;
 
 /// The work for one instance, or for one attempt at an obligation. A round ends if an attempt needs more.
@@ -367,23 +371,23 @@ impl Prover<'_, '_> {
                 fields.push(id);
             }
         }
-        let has_wide_array = fields.iter().any(|field| model.fields[*field].arguments.len() >= 4);
+        let has_many_indices =
+            fields.iter().any(|field| model.fields[*field].arguments.len() >= MANY_INDICES);
         let fields = [atoms.used_cells, fields, self.search.relations.clone()].concat();
 
         let first = Template {
             fields,
-
             derived: atoms.first,
             ordered,
-            max_elements: if has_wide_array { 5 } else { 4 },
-            max_literals: 4,
+            max_elements: MAX_ELEMENTS + usize::from(has_many_indices),
+            max_literals: MAX_LITERALS,
         };
         let mut templates = vec![
             first.clone(),
             Template { derived: atoms.existential, ..first.clone() },
             Template { derived: atoms.tests, ..first.clone() },
             Template { derived: atoms.all, ..first.clone() },
-            Template { max_elements: 5, max_literals: 6, ..first },
+            Template { max_elements: LAST_MAX_ELEMENTS, max_literals: LAST_MAX_LITERALS, ..first },
         ];
 
         templates.dedup();
@@ -455,6 +459,12 @@ impl Prover<'_, '_> {
 
         // The properties get another chance. The candidates that have survived are kept.
         if let Some(template) = self.course.templates.get(round) {
+            let Template { derived, max_literals, .. } = template;
+            info!(
+                "inference: round {round} has {} defined atoms, and up to {max_literals} literals",
+                derived.len()
+            );
+
             self.course.phase = Phase::Round(round);
             self.course.deadlocks.left = self.course.round_work;
             self.course.invariants.left = self.course.round_work;
@@ -504,13 +514,22 @@ impl Prover<'_, '_> {
             }
         };
 
-        let has_progressed = self.work_on(&mut agenda)?;
-
+        let has_progressed = self.work_on(&mut agenda);
         agenda.work += self.search.effort.spent() - before;
-        if !has_progressed {
-            self.course.agenda = Some(agenda);
-            return Ok(true);
-        }
+
+        let claim = &self.claims.all[agenda.task.claim];
+        let outcome = match has_progressed {
+            Ok(false) => {
+                self.course.agenda = Some(agenda);
+                return Ok(true);
+            }
+            Ok(true) if claim.is_dropped => "fails",
+            Ok(true) if claim.is_open(agenda.task.position) => "needs other lemmas",
+            Ok(true) => "proved",
+            Err(_) => "out of work",
+        };
+        self.claims.log(self.search, INFERENCE, agenda.task, outcome, agenda.work);
+        has_progressed?;
 
         // A round goes on while it refutes obligations.
         let account = self.course.account(agenda.is_for_deadlock);

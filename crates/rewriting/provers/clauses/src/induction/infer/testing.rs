@@ -1,6 +1,7 @@
 //! Tests claims in instances: on samples, and with the SAT solver.
 
 use itertools::Itertools;
+use log::debug;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::threshold::Time;
 
@@ -150,6 +151,7 @@ impl Prover<'_, '_> {
                 matches!(&lemma.source, Source::Candidate(_, pattern) if instance.contains(theory, pattern, &rows, effort))
             });
             for claim in refuted.map(|(position, _)| position).collect_vec() {
+                debug!("inference: a sample refutes candidate {claim}");
                 self.claims.drop(claim);
             }
         }

@@ -10,7 +10,9 @@ use crate::cube::{Cube, Elements};
 use crate::effort::Effort;
 use crate::tuning::caution::LOCAL_WALKS;
 use crate::tuning::outliers::OUTLIER_PERCENT;
-use crate::tuning::walks::{CANDIDATES, MAX_REPEATS, WALK};
+use crate::tuning::walks::{
+    CANDIDATES, FIRST_STARTS, MAX_REPEATS, MIN_FRUITLESS_STEPS, MIN_STEPS_FOR_STARTS, STEPS_PER_START, WALK,
+};
 
 /// The states that walks look for.
 #[derive(Clone, Copy)]
@@ -81,8 +83,9 @@ impl Sampled {
     ) -> Result<(), Stop> {
         let end = self.steps + steps;
         let mut last_success = self.steps;
-        let mut draws = if self.steps == 0 || steps >= 10 * WALK { 4 + steps / (20 * WALK) } else { 0 };
-        while self.steps < end && self.steps - last_success < 100 + self.samples.len() / 2 {
+        let needs_starts = self.steps == 0 || steps >= MIN_STEPS_FOR_STARTS;
+        let mut draws = if needs_starts { FIRST_STARTS + steps / STEPS_PER_START } else { 0 };
+        while self.steps < end && self.steps - last_success < MIN_FRUITLESS_STEPS + self.samples.len() / 2 {
             effort.spend(0)?;
             let before = self.samples.len();
             if draws > 0 {
