@@ -93,7 +93,7 @@ fn the_guide_to_modeling_shows_all_its_models() {
 #[test]
 fn the_page_about_unknown_shows_its_models() {
     let shown = models_shown("docs/guides/unknown.md");
-    let missing: Vec<_> = models("unknown").difference(&shown).cloned().collect();
+    let missing: Vec<_> = models("tricky").difference(&shown).cloned().collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 

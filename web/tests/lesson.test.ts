@@ -111,7 +111,7 @@ scenario("a lasso repeats its cycle and can be printed", async (page) => {
 });
 
 scenario("an unknown result shows its potential counterexample", async (page) => {
-  await visit(page, "unknown/crew.rws");
+  await visit(page, "tricky/crew.rws");
   await open(page, "late", "unknown");
   assert.equal(await count(page, ".evidence .stack .paper svg"), 1);
   await see(page, ".advice li");

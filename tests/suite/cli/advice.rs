@@ -72,7 +72,7 @@ fn the_command_for_a_runtime_error_keeps_the_instances() {
 #[test]
 fn larger_instances_are_suggested() {
     let options = ["--error", "late", "--max-states", "2000"];
-    assert_eq!(follow("larger-instances", "examples/unknown/crew.rws", &options), ["check all", "draw the"]);
+    assert_eq!(follow("larger-instances", "examples/tricky/crew.rws", &options), ["check all", "draw the"]);
 }
 
 #[test]

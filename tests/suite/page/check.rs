@@ -87,7 +87,7 @@ fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() 
 
 #[test]
 fn a_potential_counterexample_is_shown_with_advice() {
-    let model = read("examples/unknown/crew.rws");
+    let model = read("examples/tricky/crew.rws");
     let pictures = &evidence(&model, "late")["explanation"]["pictures"];
     assert_eq!(list(pictures).len(), 1);
     assert!(pictures[0]["svg"].is_string());

@@ -59,7 +59,7 @@ fn a_family_that_is_explained_in_parts_has_all_its_members() {
 
 #[test]
 fn a_proof_without_invariants_is_described_in_words() {
-    for (path, property) in [("unknown/one-port.rws", "late"), ("philosophers/everybody-eats.rws", "eats")] {
+    for (path, property) in [("tricky/one-port.rws", "late"), ("philosophers/everybody-eats.rws", "eats")] {
         let shown = evidence(&example(path), property);
         assert!(list(&shown["explanation"]["remarks"]).len() > 1, "{path}");
         assert!(shown["remarks"].to_string().contains("accepted by a checker"), "{path}");

@@ -145,8 +145,8 @@ fn modeling() {
 }
 
 #[test]
-fn unknown() {
-    examples("examples/unknown", 9);
+fn tricky() {
+    examples("examples/tricky", 9);
 }
 
 #[test]
@@ -283,7 +283,7 @@ fn no_folder_of_examples_is_left_out() {
         "stars",
         "structure",
         "trees",
-        "unknown",
+        "tricky",
         // The tests of `corpus::` cross-check this folder.
         "variables",
     ];

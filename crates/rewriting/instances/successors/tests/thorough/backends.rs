@@ -22,7 +22,7 @@ use paramcheck_test_support::scale::{every, is_sampled};
 
 /// The folders of `examples` that are tested.
 const FOLDERS: [&str; 8] =
-    ["chains", "hierarchies", "modeling", "philosophers", "rings", "stars", "trees", "unknown"];
+    ["chains", "hierarchies", "modeling", "philosophers", "rings", "stars", "trees", "tricky"];
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 6;
 /// Instances with more reachable markings are left out.
