@@ -15,7 +15,7 @@ use serde_json::Value;
 
 const PATH: &str = "tests/cases/work.txt";
 
-/// The work that any property may take, which is about a quarter of a second.
+/// The work that any property may take, which is about a third of a second.
 const FLOOR: u64 = 1_000;
 
 /// The number of states of a fixed size that count as one unit of work.

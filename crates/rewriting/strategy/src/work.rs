@@ -1,4 +1,4 @@
-//! The unit of work, in which all methods are charged: about a quarter of a millisecond on a 2 GHz core.
+//! The unit of work, in which all methods are charged: roughly 0.3 ms in a release build.
 //!
 //! An engine checks its budget after a fixed number of its own operations. The clause engine does so once per unit, and
 //! this module has the rates of the others. The benchmark `work` shows how well they fit.

@@ -6,7 +6,8 @@
 //! 4. The module `lint` of this crate adds warnings.
 //! 5. `encoding` expresses natural numbers by the components that `declarations` has added to the architecture.
 //!
-//! Lowering translates each construct by its definition, and leaves optimization to the engines.
+//! Lowering translates each construct by its definition. But `encoding` omits some redundant tests, which would hinder
+//! the provers, and [`slice`](mod@slice) derives a model without the data that no step depends on.
 //!
 //! Names and types are checked even after an error. The later passes need a valid model.
 

@@ -1,4 +1,7 @@
-//! The reference semantics of an instance: a plain interpreter on unpacked states.
+//! The reference semantics of an instance: an interpreter of the lowered model, on unpacked states.
+//!
+//! It replays counterexamples, and is also the search engine of interned instances. So it has optimizations of its
+//! own, such as an interval analysis of the values that a step can choose. The crate `interpreter` checks it.
 //!
 //! A state gives a concrete number to every opaque or ordered value, so a value keeps its identity along a run.
 //! Two states are equivalent if [`Interpreter::canonical`] maps them to the same state. A step that chooses such a
