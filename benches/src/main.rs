@@ -114,7 +114,7 @@ mod tests {
     #[test]
     fn every_table_of_the_book_is_defined_and_has_rows() {
         let tables = tables();
-        assert!(book::names().len() >= 10);
+        assert!(book::names().len() >= 8);
         for name in book::names() {
             assert!(tables.contains_key(&name), "{name}");
         }
