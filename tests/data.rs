@@ -28,6 +28,7 @@ fn main() -> ExitCode {
         ("verdicts", data::verdicts::tests()),
         ("corpus", data::corpus::tests()),
         ("lemmas", data::lemmas::tests()),
+        ("needed", data::needed::tests()),
     ])
 }
 
@@ -41,6 +42,7 @@ mod data {
     pub(crate) mod diagnostics;
     pub(crate) mod harness;
     pub(crate) mod lemmas;
+    pub(crate) mod needed;
     pub(crate) mod outputs;
     pub(crate) mod programs;
     #[cfg(unix)]

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck_rewriting_test_support::edits::Edit;
-use paramcheck_test_support::corpus;
+use paramcheck_test_support::{attempts, corpus};
 use serde_json::Value;
 
 use crate::rows::cases;
@@ -44,7 +44,7 @@ impl Checked {
 
         // A joint turn is listed for each of its properties.
         let mut turns = Vec::new();
-        for turn in results.clone().flat_map(attempts) {
+        for turn in results.clone().flat_map(attempts::listed) {
             if turn["time_ms"].is_number() && !turns.contains(turn) {
                 turns.push(turn.clone());
             }
@@ -56,11 +56,16 @@ impl Checked {
         }
     }
 
+    /// Returns the result for a property, if it is decided.
+    fn result(&self, property: &str) -> Option<&Value> {
+        self.results.iter().find(|result| result["property"] == property)
+    }
+
     /// Returns the number of verdicts of `other` that this run lacks. Panics if the runs contradict each other.
     fn lost(&self, other: &Checked) -> usize {
         let mut lost = 0;
         for wanted in &other.results {
-            match self.results.iter().find(|result| result["property"] == wanted["property"]) {
+            match self.result(text(&wanted["property"])) {
                 Some(result) => assert_eq!(result["verdict"], wanted["verdict"], "{result}"),
                 None => lost += 1,
             }
@@ -95,13 +100,6 @@ fn add_models(folder: &Path, models: &mut Vec<PathBuf>) {
     }
 }
 
-fn attempts(result: &Value) -> &[Value] {
-    let mut details = result["details"].as_array().into_iter().flatten();
-    let listed =
-        details.find(|detail| detail["key"] == "attempts").and_then(|detail| detail["value"].as_array());
-    listed.map_or(&[], Vec::as_slice)
-}
-
 /// Returns the microseconds per unit of a method's turns in one run, unless they are too short to tell.
 fn unit_time(run: &Checked, method: &str) -> Option<f64> {
     let mut work = 0.0;
@@ -131,14 +129,14 @@ pub(crate) fn work(runs: &Runs) -> String {
 
 /// Returns the values of `--skip` that would take away the evidence of a result.
 fn methods_behind(result: &Value) -> Vec<String> {
-    let attempts @ [.., last] = attempts(result) else { return Vec::new() };
+    let attempts @ [.., last] = attempts::listed(result) else { return Vec::new() };
 
     let mut methods = vec![text(&last["method"]).to_owned()];
     if last["method"] == "clauses" {
         let is_useful = |outcome: &str| outcome.starts_with("decided") && outcome != "decided nothing";
         for attempt in attempts.iter().filter(|attempt| is_useful(text(&attempt["outcome"]))) {
             let parts: Vec<_> = text(&attempt["method"]).split('/').take(2).collect();
-            if parts[0] == "clauses" && !["sampling", "hints"].contains(&parts[1]) {
+            if parts[0] == "clauses" && parts[1] != "hints" {
                 methods.push(parts.join("/"));
             }
         }
@@ -168,10 +166,11 @@ pub(crate) fn methods(shell: &Shell, runs: &Runs) -> String {
         let example = trials.find_map(|&(model, property)| {
             let with = Checked::new(shell, model, &["-p", property]);
             let without = Checked::new(shell, model, &["-p", property, "--skip", method]);
-            let outcome = match without.lost(&with) {
-                0 if without.is_much_slower(&with) => format!("{:.2}", without.seconds),
-                0 => return None,
-                _ => "no verdict".to_owned(),
+            let usual = with.result(property)?;
+            let outcome = match without.result(property) {
+                Some(result) if attempts::is_lost(usual, result) => format!("{:.2}", without.seconds),
+                Some(_) => return None,
+                None => "no verdict".to_owned(),
             };
             let name = model.file_name().expect("a file").display();
             Some(format!("`{property}` of `{name}` | {:.2} | {outcome}", with.seconds))

@@ -66,7 +66,7 @@ fn test_of(folder: &str, case: Case) -> Test {
 }
 
 /// The folders of the corpus, including those whose models are not available.
-fn folders() -> Vec<String> {
+pub(super) fn folders() -> Vec<String> {
     ["examples", "tests/cases", upstream::FOLDER].map(corpus::folders).concat()
 }
 

@@ -10,7 +10,7 @@ use std::{env, fs};
 
 use itertools::Itertools;
 use paramcheck_interface::CheckResult;
-use paramcheck_test_support::root;
+use paramcheck_test_support::{attempts, root};
 use serde_json::Value;
 
 const PATH: &str = "tests/cases/work.txt";
@@ -34,46 +34,18 @@ static RECORD: LazyLock<Mutex<BTreeMap<String, Figures>>> = LazyLock::new(|| {
     Mutex::new(record)
 });
 
-/// The work of one turn of a method.
-#[derive(Debug, Default)]
-struct Turn {
-    method: String,
-    /// The part that the turn has paid for. If the work exceeds its grant, this is the grant.
-    paid: u64,
-    /// The work of its attempts, if the method lists them.
-    attempts: BTreeMap<String, u64>,
-}
-
 fn detail<'r>(result: &'r CheckResult, key: &str) -> &'r Value {
     result.details.iter().find(|detail| detail.key == key).map_or(&Value::Null, |detail| &detail.value)
 }
 
-fn turns(result: &CheckResult) -> Vec<Turn> {
-    let mut turns = Vec::new();
-    let mut attempts = BTreeMap::new();
-    for entry in detail(result, "attempts").as_array().into_iter().flatten() {
-        let method = entry["method"].as_str().unwrap().to_owned();
-        let work = entry["work"].as_u64().unwrap();
-
-        // A turn comes after its attempts, and only a turn is timed.
-        if entry["time_ms"].is_null() {
-            *attempts.entry(method).or_default() += work;
-        } else {
-            turns.push(Turn { method, paid: work, attempts: std::mem::take(&mut attempts) });
-        }
-    }
-    turns
+fn listed_attempts(result: &CheckResult) -> &[Value] {
+    detail(result, "attempts").as_array().map_or(&[], Vec::as_slice)
 }
 
 /// Returns the work for a result, including any that no turn has paid for.
 fn work(result: &CheckResult) -> u64 {
-    let mut total = detail(result, "states").as_u64().map_or(0, |states| states / STATES_PER_UNIT);
-    for (_, turns) in turns(result).into_iter().into_group_map_by(|turn| turn.method.clone()) {
-        let paid: u64 = turns.iter().map(|turn| turn.paid).sum();
-        let done: u64 = turns.iter().flat_map(|turn| turn.attempts.values()).sum();
-        total += paid.max(done);
-    }
-    total
+    let states = detail(result, "states").as_u64().unwrap_or(0);
+    states / STATES_PER_UNIT + attempts::work(listed_attempts(result))
 }
 
 /// Fails if a property of a case has taken more than twice its recorded work.
@@ -114,7 +86,7 @@ fn update(case: &str, mut found: Figures) {
 /// A case with a known `overrun` must have such a turn, and none may do more than that work.
 pub(super) fn check_turns(case: &str, results: &[CheckResult], overrun: Option<u64>) {
     let mut has_overrun = false;
-    for turn in results.iter().flat_map(turns) {
+    for turn in results.iter().map(listed_attempts).flat_map(attempts::turns) {
         let limited = turn.attempts.iter().filter(|(name, _)| !name.ends_with("/as-written"));
         let done: u64 = limited.map(|(_, work)| work).sum();
         if done > FLOOR.max(2 * turn.paid) {
