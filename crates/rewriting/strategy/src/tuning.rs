@@ -1,4 +1,6 @@
 //! The parameters of the engines for all sizes, derived from the user's [`Options`].
+//!
+//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::host::Host;
@@ -18,11 +20,11 @@ const SWEEP_STATES: usize = 300_000;
 pub(crate) mod rounds {
     /// The budget of the first round, in units of work.
     pub(crate) const FIRST_BUDGET: u64 = 32;
-    /// The number of rounds by default. `cubicle/chandra_toueg.cub` needs the last.
+    /// The number of rounds by default. `cubicle/chandra_toueg.cub` needs the last (e4e11ea65).
     pub(crate) const ROUNDS: usize = 6;
     /// The number of rules, interactions and transitions beyond which the budget grows with the model.
     pub(crate) const USUAL_SIZE: usize = 200;
-    /// The round in which rankings begin to use orders from history, as `progress/echo.rws` needs.
+    /// The round in which rankings begin to use orders from history, as `progress/echo.rws` needs (e4e11ea65).
     pub(crate) const ORDERS_ROUND: usize = 2;
     /// The number of rounds for a liveness property of a model in which a runtime error is known to be reachable.
     pub(crate) const FAULTY_ROUNDS: usize = 3;
@@ -40,7 +42,7 @@ pub(crate) mod rounds {
     pub(crate) const LEMMAS_LAG: usize = 2;
 }
 
-/// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws`.
+/// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws` (e4e11ea65).
 pub(crate) mod probes {
     /// The first round with such searches. Most proofs come before.
     pub(crate) const FIRST_ROUND: usize = 2;

@@ -4,10 +4,12 @@
 //! the code that they describe.
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
+//!
+//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Attempts with ever more joins, so that one kind of invariant cannot hold up the others.
 ///
-/// Without the limits, `invariants/slow-election.rws` takes over 3 times as long.
+/// Without the limits, `invariants/slow-election.rws` takes over 3 times as long (8cd56e5c3).
 pub(crate) mod rounds {
     /// The maximum number of joins for each set of kinds in the first and in the second round.
     pub(crate) const MAX_FIRST: u64 = 100_000;
@@ -18,7 +20,7 @@ pub(crate) mod rounds {
 
 /// A restart that prefers sets with the same states for all components of a type.
 ///
-/// Without it, `invariants/slow-election.rws` takes millions of joins.
+/// Without it, `invariants/slow-election.rws` takes millions of joins (8cd56e5c3).
 pub(crate) mod uniform_sets {
     /// The number of joins after which an inconclusive attempt triggers the restart.
     pub(crate) const RESTART_EFFORT: u64 = 100_000;
@@ -27,7 +29,7 @@ pub(crate) mod uniform_sets {
 /// Proofs by cases, for an error with many atoms.
 ///
 /// Each case of `overloaded` in `invariants/depots.rws` takes under 20,000 joins, and the whole error far
-/// more.
+/// more (8cd56e5c3).
 pub(crate) mod cases {
     /// The estimated factor by which each atom multiplies the cost of a proof, at least.
     pub(crate) const ATOM_FACTOR: u64 = 8;
@@ -37,7 +39,7 @@ pub(crate) mod cases {
 
 /// Joins that keep the interface of a rule's parts narrow.
 ///
-/// Without the choice, `table1/alt-philo-generic.rws` takes 1.9 times the work.
+/// Without the choice, `table1/alt-philo-generic.rws` takes 1.9 times the work (8cd56e5c3).
 pub(crate) mod join_order {
     /// The number of waiting parts that are considered for the next join. This suffices for handwritten rules.
     pub(crate) const LOOK_AHEAD: usize = 16;
@@ -45,7 +47,7 @@ pub(crate) mod join_order {
 
 /// Learning from many failures of one fixpoint.
 ///
-/// With batches of one, `table1/tree-linked-leaves-generic.rws` takes 2.9 times the work.
+/// With batches of one, `table1/tree-linked-leaves-generic.rws` takes 2.9 times the work (8cd56e5c3).
 pub(crate) mod batches {
     /// The number of failing configurations of one size to learn from at once: the minimum, and the number per
     /// type of a variable.
@@ -61,7 +63,7 @@ pub(crate) mod batches {
 
 /// Merged states and higher limits, for a system with many states or types.
 ///
-/// Without merging, `table1/tree-linked-leaves.rws` takes 5 times the work.
+/// Without merging, `table1/tree-linked-leaves.rws` takes 5 times the work (8cd56e5c3).
 pub(crate) mod large_systems {
     /// The number of markings of a join's variables, per choice of their types, from which states are merged.
     /// Below it, merging gains little and makes certificates harder to read.
@@ -72,7 +74,7 @@ pub(crate) mod large_systems {
 
 /// Caches of joins that are small enough to be fast.
 ///
-/// With one table, `topologies/tree3-wave.rws` takes about 1.5 times as long.
+/// With one table, `topologies/tree3-wave.rws` takes about 1.5 times as long (8cd56e5c3).
 pub(crate) mod join_caches {
     /// The approximate number of pairs of a Q and a production that share a join table. A single table would have
     /// poor locality.
@@ -85,7 +87,7 @@ pub(crate) mod join_caches {
 /// A list of all minimal sets of an instance, which serves many properties.
 ///
 /// Without it, a lock with 100 modes, as in the benchmark `growth`, takes 1.2 times as long for 60
-/// properties.
+/// properties (8cd56e5c3).
 pub(crate) mod catalogs {
     /// The number of searches for one kind in one instance after which a catalog is built. It costs about as much
     /// as these searches.
@@ -97,7 +99,7 @@ pub(crate) mod catalogs {
 /// Safety lemmas that contradict a recurrent set or the end of a run.
 ///
 /// Without them, `liveness/philosophers-polite.rws` takes over 3 times as long. So does
-/// `liveness/philosophers-asym.rws` without their siblings on other variables.
+/// `liveness/philosophers-asym.rws` without their siblings on other variables (8cd56e5c3).
 pub(crate) mod exclusions {
     /// The number of sizes, of trees per size, and of markings per tree that are sampled at first.
     pub(crate) const SIZES: usize = 3;
@@ -117,7 +119,7 @@ pub(crate) mod exclusions {
 
 /// Traps and siphons that restrict the order of the steps in a recurrent set.
 ///
-/// Without them, `deadlockFree` of `fairness/dijkstra.rws` is not proved.
+/// Without them, `deadlockFree` of `fairness/dijkstra.rws` is not proved (8cd56e5c3).
 pub(crate) mod closed_sets {
     /// The maximum number of traps and siphons.
     pub(crate) const MAX_CLOSED: usize = 10;
@@ -125,7 +127,7 @@ pub(crate) mod closed_sets {
 
 /// Witnesses of preferred kinds.
 ///
-/// Without them, `each` of `liveness/root-lock.rws` is not proved.
+/// Without them, `each` of `liveness/root-lock.rws` is not proved (8cd56e5c3).
 pub(crate) mod preferences {
     /// The maximum number of changes to the preferred kinds, for each choice of labels.
     pub(crate) const MAX_PREFERENCES: usize = 12;
@@ -133,14 +135,14 @@ pub(crate) mod preferences {
 
 /// Steps beyond the witness of a recurrent set.
 ///
-/// Without them, `each` of `liveness/root-lock.rws` is not proved.
+/// Without them, `each` of `liveness/root-lock.rws` is not proved (8cd56e5c3).
 pub(crate) mod possibility {
     /// The number of steps explored beyond the witness, for possibility properties.
     pub(crate) const LOOK_AHEAD: usize = 3;
 }
 
 /// Brief attempts under less fairness than is granted, so that a verdict names the weakest level that suffices, as for
-/// `returns` of `liveness/raymond.rws`.
+/// `returns` of `liveness/raymond.rws` (e4e11ea65).
 pub mod fairness_levels {
     /// The units of work for each level below the granted one.
     pub const WORK_BELOW: u64 = 1_500;

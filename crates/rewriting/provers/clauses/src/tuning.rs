@@ -5,10 +5,12 @@
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`, or listed in `tests/upstream`.
 //! Figures are for this prover alone.
+//!
+//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// The instances that the backward search samples.
 ///
-/// Without larger ones for links, `examples/variables/chang-roberts.rws` takes 3 times the work.
+/// Without larger ones for links, `examples/variables/chang-roberts.rws` takes 3 times the work (8cd56e5c3).
 pub(crate) mod first_instances {
     /// The maximum number of instances of one size that are opened together.
     pub(crate) const MAX_TREES: usize = 16;
@@ -22,14 +24,16 @@ pub(crate) mod first_instances {
     pub(crate) const NEARLY_TOTAL_PERCENT: usize = 90;
 }
 
-/// The division of work between the backward search, which `cubicle/flash.cub` needs, and inference, which
-/// the protocols in `relational` need.
+/// The division of work between the backward search and inference.
+///
+/// See the notes `lost-without` for `clauses/backward` and `clauses/inference`.
 pub(crate) mod alternation {
     /// The work for the first samples.
     pub(crate) const SAMPLING_WORK: u64 = 300_000_000;
-    /// The work of the backward search before inference begins. It covers most of `cubicle/flash.cub`.
+    /// The work of the backward search before inference begins. It covers most of `cubicle/flash.cub` (e4e11ea65).
     pub(crate) const HEAD_START: u64 = 10_000_000;
-    /// The ratio of the work of the first long attempt to that of inference. With 1, `cubicle/chandra_toueg.cub` runs out.
+    /// The ratio of the work of the first long attempt to that of inference. With 1, `cubicle/chandra_toueg.cub`
+    /// runs out (e4e11ea65).
     pub(crate) const ADVANTAGE: u64 = 16;
     /// The least work of a slice.
     pub(crate) const MIN_SLICE: u64 = 1_000_000;
@@ -54,7 +58,7 @@ pub(crate) mod brief_searches {
     pub(crate) const PREVIEW_CHECKS: u64 = 3_000;
 }
 
-/// The first attempt of the backward search, which proves `cubicle/flash.cub`.
+/// The first attempt of the backward search. It was tuned on `cubicle/flash.cub`.
 pub(crate) mod joint_attempt {
     /// Its work.
     pub(crate) const WORK: u64 = 300_000_000;
@@ -64,7 +68,9 @@ pub(crate) mod joint_attempt {
     pub(crate) const WIDTH: usize = 4;
 }
 
-/// Attempts with more samples and with restarts, for `cubicle/chandra_toueg.cub` and `cubicle/hirr_pvcoherence.cub`.
+/// Attempts with more samples and with restarts.
+///
+/// See the note `lost-without` for `clauses/backward-long`.
 pub(crate) mod long_attempts {
     /// The number of wrong candidates in the first attempt from which any obstacle may be due to missing samples.
     pub(crate) const MANY_WRONG_CANDIDATES: usize = 30;
@@ -82,8 +88,9 @@ pub(crate) mod long_attempts {
     pub(crate) const LONG_WALK_SIZE: usize = 6;
 }
 
-/// Attempts with narrow clauses, for `invariants/vote-tree.rws`; with further witness variables, for
-/// `examples/variables/ewd840.rws`; and at deadlocks, for `examples/variables/sense-barrier.rws`.
+/// Attempts with narrow clauses, with further witness variables, and at deadlocks.
+///
+/// See the notes `lost-without` for `clauses/backward-narrow`, `clauses/backward-witness` and `clauses/backward-deadlock`.
 pub(crate) mod variants {
     /// The work of an attempt of which there are many variants.
     pub(crate) const SHORT_WORK: u64 = 10_000_000;
@@ -101,7 +108,7 @@ pub(crate) mod variants {
 
 /// Random walks that prefer new states and rare actions.
 ///
-/// Without the preference, `lemmas/twopc.rws` takes over twice the work with two of five seeds.
+/// Without the preference, `lemmas/twopc.rws` takes over twice the work with two of five seeds (250321454).
 pub(crate) mod walks {
     /// The maximum number of steps of one walk.
     pub(crate) const WALK: usize = 30;
@@ -120,7 +127,7 @@ pub(crate) mod walks {
 
 /// Walks that begin at a sample with a new triple of values.
 ///
-/// Without them, `lemmas/twopc.rws` takes 2 to 3 times the work.
+/// Without them, `lemmas/twopc.rws` takes 2 to 3 times the work (8cd56e5c3).
 pub(crate) mod novelty {
     /// The number of samples that are kept for each feature.
     pub(crate) const RECENT: usize = 4;
@@ -128,7 +135,7 @@ pub(crate) mod novelty {
 
 /// Walks that draw a few steps of each action, instead of listing all.
 ///
-/// Without them, `inference/noisy-links.rws` takes over 3 times as long.
+/// Without them, `inference/noisy-links.rws` takes over 3 times as long (8cd56e5c3).
 pub(crate) mod draws {
     /// The number of successors of a state above which the walks in its instance no longer list them.
     pub(crate) const MAX_LISTED: usize = 64;
@@ -138,7 +145,7 @@ pub(crate) mod draws {
 
 /// Walks that begin at a sample with a rare combination of values.
 ///
-/// Without them, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with one of five seeds.
+/// Without them, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with one of five seeds (250321454).
 pub(crate) mod outliers {
     /// The percentage of the walks with `Focus::Outliers` that begin at an outlier.
     pub(crate) const OUTLIER_PERCENT: u64 = 60;
@@ -148,7 +155,7 @@ pub(crate) mod outliers {
 
 /// Walks that favor some components and actions.
 ///
-/// Without them, the bug of `inference/rounds.rws` takes 4 times the work.
+/// Without them, the bug of `inference/rounds.rws` takes 4 times the work (20ef07f1d).
 pub(crate) mod swarm {
     /// The maximum number of steps of one walk, per component.
     pub(crate) const LENGTH: usize = 6;
@@ -158,7 +165,7 @@ pub(crate) mod swarm {
 
 /// Further walks of the backward search, when its candidates are refuted.
 ///
-/// At 20a13a27e, the model `variables/ewd840.rws` of that time was not proved without them, with one of five seeds.
+/// Without them, an earlier `variables/ewd840.rws` is not proved with one of five seeds (20a13a27e).
 pub(crate) mod resampling {
     /// The number of steps of all walks above which growing clauses cause no further walks.
     pub(crate) const MAX_STEPS: usize = 50_000;
@@ -169,7 +176,7 @@ pub(crate) mod resampling {
 
 /// Weaker generalization after many wrong candidates.
 ///
-/// Without it, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with three of five seeds.
+/// Without it, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with three of five seeds (250321454).
 pub(crate) mod caution {
     /// The number of wrong candidates after which the samples count as unreliable.
     pub(crate) const CAUTIOUS_AFTER: usize = 10;
@@ -181,7 +188,7 @@ pub(crate) mod caution {
 
 /// Candidates about components with as few links between them as possible.
 ///
-/// Without them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed.
+/// Without them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed (8cd56e5c3).
 pub(crate) mod distant_components {
     /// The number of places in the open instances among which the relations of an escape are chosen.
     pub(crate) const MAX_EMBEDDINGS: usize = 100;
@@ -189,7 +196,7 @@ pub(crate) mod distant_components {
 
 /// Samples that result from ignoring a guard, if no real step refutes a candidate.
 ///
-/// Without the walks from them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed.
+/// Without the walks from them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed (8cd56e5c3).
 pub(crate) mod abstract_samples {
     /// The maximum number of sampled states of a pre-image in which its transition is executed.
     pub(crate) const MAX_HITS: usize = 12;
@@ -199,7 +206,7 @@ pub(crate) mod abstract_samples {
 
 /// Case distinctions that name a component that can move.
 ///
-/// Without them, `deadlock` of `examples/variables/sense-barrier.rws` is not proved.
+/// They serve the attempts at deadlocks. See the note `lost-without` for `clauses/backward-deadlock`.
 pub(crate) mod deadlock_splits {
     /// The maximum number of nested splits.
     pub(crate) const MAX_SPLITS: usize = 7;
@@ -221,7 +228,7 @@ pub(crate) mod term_depth {
 
 /// Refutations that name a new element only if an unsatisfiable core asks for it.
 ///
-/// Without them, `inference/citations.rws` takes over 3 times as long.
+/// Without them, `inference/citations.rws` takes over 3 times as long (8cd56e5c3).
 pub(crate) mod directed {
     /// The term depth at which a chain of elements counts as endless.
     pub(crate) const MAX_TERM_DEPTH: usize = 12;
@@ -233,7 +240,7 @@ pub(crate) mod directed {
 
 /// Ever longer attempts at the obligations of the invariants as they are written.
 ///
-/// `relational/abd-lemmas.rws` is proved this way. Inference does not find its lemmas.
+/// See the note `lost-without` for `clauses/as-written`.
 pub(crate) mod as_written {
     /// The work of a brief attempt, and of one with a least element.
     pub(crate) const BRIEF_WORK: u64 = 1_000_000;
@@ -253,7 +260,7 @@ pub(crate) mod as_written {
 /// The unbalanced instances that inference samples.
 ///
 /// They save work on protocols with several types, such as Paxos. If the large ones are opened at
-/// once, `inference/multicast-trees.rws` takes over 3 times as long.
+/// once, `inference/multicast-trees.rws` takes over 3 times as long (8cd56e5c3).
 pub(crate) mod profiles {
     /// The number of trees of one size among which instances are chosen.
     pub(crate) const MAX_TREES: usize = 250;
@@ -291,7 +298,7 @@ pub(crate) mod profiles {
 
 /// The walks between the obligations of inference.
 ///
-/// With only the first walks, `lemmas/twopc.rws` is not proved.
+/// With only the first walks, `lemmas/twopc.rws` is not proved (20ef07f1d).
 pub(crate) mod inference_walks {
     /// The ratio of the other work to that of the walks. It doubles whenever they refute no candidate.
     pub(crate) const PATIENCE: u64 = 2;
@@ -303,7 +310,8 @@ pub(crate) mod inference_walks {
 
 /// Tests of a claim in small instances, before and between its refutations.
 ///
-/// Without the tests of new claims, `quorums/paxos-no-lemma.rws` takes 1.3 to 1.5 times the work with five seeds.
+/// Without the tests of new claims, `quorums/paxos-no-lemma.rws` takes 1.3 to 1.5 times the work with five seeds
+/// (250321454).
 pub(crate) mod screening {
     /// The work for encoding the steps of one instance.
     pub(crate) const ENCODING_WORK: u64 = 5_000_000;
@@ -335,7 +343,7 @@ pub(crate) mod templates {
 /// Rounds of candidates with more and more defined atoms.
 ///
 /// Without atoms, `inference/best-bid.rws` is not proved. Without their penalty, `quorums/paxos-no-lemma.rws`
-/// takes over 3 times as long.
+/// takes over 3 times as long (8cd56e5c3).
 pub(crate) mod atoms {
     /// The work of one round in the first pass, apart from successful refutations. If that ends a round, there is another pass with twice as much.
     pub(crate) const ROUND_WORK: u64 = 150_000_000;
@@ -367,7 +375,7 @@ pub(crate) mod wide_arrays {
 
 /// Candidates and topology lemmas from the last model of a failed refutation.
 ///
-/// Without these candidates, `quorums/paxos-no-lemma.rws` takes over 3 times as long.
+/// Without these candidates, `quorums/paxos-no-lemma.rws` takes over 3 times as long (8cd56e5c3).
 pub(crate) mod structures {
     /// The number of elements of a structure that are examined.
     pub(crate) const MAX_EXAMINED_ELEMENTS: usize = 9;
@@ -379,7 +387,7 @@ pub(crate) mod structures {
 
 /// Attempts with one instance of the least-element principle at a time.
 ///
-/// Without them, `deadlock` of `induction/clh-lemmas.rws` takes over 3 times as long.
+/// Without them, `deadlock` of `induction/clh-lemmas.rws` takes over 3 times as long (8cd56e5c3).
 pub(crate) mod least_elements {
     /// The maximum number of instances that are tried for one error.
     pub(crate) const MAX_TRIED: usize = 40;
@@ -400,14 +408,14 @@ pub(crate) mod least_elements {
 
 /// Induction along links.
 ///
-/// Without it, `deadlock` of `examples/variables/dijkstra-ring.rws` is not proved.
+/// Without it, `deadlock` of `examples/variables/dijkstra-ring.rws` is not proved (5a0a27646).
 pub(crate) mod links {
     /// The maximum number of sets of an abstraction.
     pub(crate) const MAX_SETS: usize = 12;
     /// The maximum number of abstractions of one formula.
     pub(crate) const MAX_FOCUSES: usize = 24;
     /// The work for a model of one abstraction in the sampled instances. Finding one takes about a tenth of it, whereas
-    /// excluding all can cost more than the direct engine, as for `links/leader.rws`.
+    /// excluding all can cost more than the direct engine, as for `links/leader.rws` (bfa8e322b).
     pub(crate) const MODEL_WORK: u64 = 500_000;
     /// The budget checks of the direct engine for one abstraction.
     pub(crate) const MAX_CHECKS: u64 = 300;
@@ -415,7 +423,9 @@ pub(crate) mod links {
     pub(crate) const FORMULA_WORK: u64 = 10_000_000;
 }
 
-/// The splits of a deadlock on a least member. Without them, `examples/deadlocks/ordered-locks.rws` is not proved.
+/// The splits of a deadlock on a least member.
+///
+/// Without them, `examples/deadlocks/ordered-locks.rws` is not proved (e32ba7270).
 pub(crate) mod splits {
     /// The number of the largest instances whose samples rank the splits.
     pub(crate) const MAX_INSTANCES: usize = 6;

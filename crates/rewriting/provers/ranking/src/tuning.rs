@@ -4,6 +4,8 @@
 //! the code that they describe.
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
+//!
+//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Random walks in the smallest instances.
 ///
@@ -29,7 +31,7 @@ pub(crate) mod samples {
 
 /// Sets of tuples of components, by the values of variables.
 ///
-/// With single components only, `termination` of `progress/atomic-commit.rws` is not proved.
+/// With single components only, `termination` of `progress/atomic-commit.rws` is not proved (8cd56e5c3).
 pub(crate) mod sets {
     /// The maximum number of values of a type, and of elements of an array, that get a set each.
     pub(crate) const MAX_VALUES: usize = 32;
@@ -41,10 +43,10 @@ pub(crate) mod sets {
 
 /// Intervals of natural numbers, and comparisons of their ends.
 ///
-/// Without them, `queues/catch-up.rws` and `examples/variables/ticket-lock.rws` are not proved.
+/// Without them, `queues/catch-up.rws` and `examples/variables/ticket-lock.rws` are not proved (00c2f278d).
 pub(crate) mod numbers {
     /// The number of values in the samples, besides those up to the initial ones. The smallest instance is also
-    /// sampled with twice as many, without which the first argument for `queues/lease.rws` is wrong.
+    /// sampled with twice as many, without which the first argument for `queues/lease.rws` is wrong (00c2f278d).
     pub(crate) const BOUND: usize = 4;
     /// The greatest constant of a model up to which numbers are sampled, and get a set each.
     pub(crate) const MAX_CONSTANT: usize = 12;
@@ -52,7 +54,7 @@ pub(crate) mod numbers {
 
 /// Lists of ranks along an order.
 ///
-/// The proofs of `examples/variables/collect.rws` and `k-state.rws` each use a list of two.
+/// The proofs of `examples/variables/collect.rws` and `k-state.rws` each use a list of two (36052cba1).
 pub(crate) mod lists {
     /// The number of steps to which a list is fitted before it is tested on all.
     pub(crate) const FIRST_WITNESSES: usize = 32;
@@ -60,7 +62,7 @@ pub(crate) mod lists {
 
 /// Sets by the target of a reference.
 ///
-/// Without them, `progress/retry.rws` is not proved.
+/// Without them, `progress/retry.rws` is not proved (20ef07f1d).
 pub(crate) mod targets {
     /// The maximum number of tests of targets.
     pub(crate) const MAX_TARGET_TESTS: usize = 64;
@@ -68,7 +70,7 @@ pub(crate) mod targets {
 
 /// Orders from history.
 ///
-/// Without them, `deadlock` of `induction/clh-lemmas.rws` is not proved.
+/// See the notes `lost-without` for `ranking/orders` and `clauses/orders`.
 pub(crate) mod orders {
     /// The maximum number of orders that are proposed.
     pub(crate) const MAX_ORDERS: usize = 2;
@@ -82,7 +84,7 @@ pub(crate) mod orders {
 
 /// Further arguments after one has failed.
 ///
-/// Without them, `rankings/srikanth-toueg.rws` and `progress/lock-order.rws` are not proved.
+/// Without them, `rankings/srikanth-toueg.rws` and `progress/lock-order.rws` are not proved (20ef07f1d).
 pub mod arguments {
     /// The maximum number of arguments that are tried under one fairness assumption.
     pub const MAX_ARGUMENTS: usize = 6;
@@ -92,7 +94,7 @@ pub mod arguments {
 
 /// Restarts of the clause engine with other samples.
 ///
-/// Without them, a Boolean that one step flips costs `progress/stack.rws` its proof.
+/// Without them, a Boolean that one step flips costs `progress/stack.rws` its proof (83e5554ca).
 pub mod restarts {
     /// The work after which a failed search counts as long, in budget checks.
     pub const LONG_WORK: u64 = 4_000;
@@ -104,9 +106,9 @@ pub mod restarts {
 
 /// Proofs of `possible` that drop actions.
 ///
-/// Without them, `local_deadlock` of `local/readers.rws` is not proved.
+/// See the note `lost-without` for `ranking/draining`.
 pub mod draining {
     /// The multiple of the usual work that inference gets. With 1, it ends for `deadlocks/up-down.rws` after the right
-    /// split has been found.
+    /// split has been found (f2f5cf9ab).
     pub const INFERENCE_FACTOR: u64 = 4;
 }

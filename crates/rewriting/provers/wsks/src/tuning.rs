@@ -4,11 +4,13 @@
 //! the code that they describe.
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
+//!
+//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Two encodings of a bound on a count.
 ///
 /// `two_tokens` of `examples/ring.rs` gets the first, and a bound as in `examples/stars/car-park.rws` the
-/// second.
+/// second (8cd56e5c3).
 pub(crate) mod counting {
     /// The largest bound that is encoded by quantifying nodes. Larger bounds use partial sums.
     pub(crate) const MAX_QUANTIFIED: u64 = 3;
@@ -16,7 +18,7 @@ pub(crate) mod counting {
 
 /// Simplification of the formulas that are predicted to be expensive.
 ///
-/// Without it, MONA takes 1.5 times as long for `table1/tree-linked-leaves.rws`.
+/// Without it, MONA takes 1.5 times as long for `table1/tree-linked-leaves.rws` (8cd56e5c3).
 pub(crate) mod simplification {
     /// On words, simplification requires a set quantifier whose body has more tracks than this.
     pub(crate) const WIDE: usize = 30;

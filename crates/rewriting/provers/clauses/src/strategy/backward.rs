@@ -36,7 +36,7 @@ enum Stage {
     Long { factor: usize, restarts: usize },
     /// Only clauses of at most this width.
     Narrow(usize),
-    /// The same for width 2 and with little work, so that `examples/variables/mcs.rws` need not wait for a long attempt.
+    /// The same for width 2 and with little work, so that an easy proof need not wait for a long attempt.
     EarlyNarrow,
     /// One further witness variable at a time.
     Witness,
