@@ -1,15 +1,19 @@
 //! The reads from which lemmas are guessed, and the computations on them.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Local, Protocol, Type, UNBOUNDED, VariableId, build,
 };
 
+use crate::inference::Cap;
+
 /// The maximum number of values of a range that are tried one by one.
 const MAX_VALUES: u64 = 8;
 
 /// The maximum number of reads of one variable.
-const MAX_ELEMENTS: usize = 32;
+const MAX_ELEMENTS: Cap = Cap { items: "elements of each variable", maximum: 32 };
 
 /// Returns the values of a small finite type, and no values of any other type.
 pub(crate) fn constants(ty: &Type) -> Vec<i64> {
@@ -21,8 +25,8 @@ pub(crate) fn constants(ty: &Type) -> Vec<i64> {
     }
 }
 
-/// Returns some ways to give each of the `names` one of the `operands`, or a constant.
-pub(crate) fn fillings(names: &[Local], operands: &[Expr]) -> Vec<Vec<Expr>> {
+/// Returns some ways to give each of the `names` one of the `operands`, or a constant. Adds the `caps` that it reaches.
+pub(crate) fn fillings(names: &[Local], operands: &[Expr], caps: &mut BTreeSet<Cap>) -> Vec<Vec<Expr>> {
     let mut choices = Vec::new();
     for Local { ty, .. } in names {
         let fitting = operands.iter().filter(|operand| operand.ty == *ty).cloned();
@@ -30,12 +34,20 @@ pub(crate) fn fillings(names: &[Local], operands: &[Expr]) -> Vec<Vec<Expr>> {
             fitting.chain(constants(ty).into_iter().map(|value| build::constant(value, ty))).collect_vec(),
         );
     }
-    choices.into_iter().multi_cartesian_product().take(MAX_ELEMENTS).collect()
+
+    let mut fillings = choices.into_iter().multi_cartesian_product().take(MAX_ELEMENTS.maximum + 1).collect();
+    MAX_ELEMENTS.apply(&mut fillings, caps);
+    fillings
 }
 
 /// Returns the reads of a variable whose owner and indices are among the `operands`, or are constants.
-pub(crate) fn reads(protocol: &Protocol, variable: VariableId, operands: &[Expr]) -> Vec<Expr> {
-    let fillings = fillings(&protocol.operand_names(variable), operands);
+pub(crate) fn reads(
+    protocol: &Protocol,
+    variable: VariableId,
+    operands: &[Expr],
+    caps: &mut BTreeSet<Cap>,
+) -> Vec<Expr> {
+    let fillings = fillings(&protocol.operand_names(variable), operands, caps);
     fillings.into_iter().map(|operands| build::read(protocol, variable, operands)).collect()
 }
 

@@ -155,7 +155,7 @@ fn terms(
             continue;
         }
 
-        terms.extend(reads(protocol, id, &bare));
+        terms.extend(reads(protocol, id, &bare, &mut BTreeSet::new()));
     }
 
     let mut printer = Printer::new(protocol, names);

@@ -147,7 +147,7 @@ impl<'a> Vocabulary<'a> {
 
         let mut others = Vec::new();
         for outer in [&empty].into_iter().chain(&singles).chain(&pairs) {
-            let members = self.collections(outer).into_iter();
+            let members = self.collections(outer, caps).into_iter();
             others.extend(
                 members.filter(|binder| outer.names.iter().all(|name| binder.guard.uses(&[name.id]))),
             );
@@ -170,7 +170,7 @@ impl<'a> Vocabulary<'a> {
     fn scope(&self, binder: Binder, has_laws: bool, caps: &mut BTreeSet<Cap>) -> Scope {
         let mut summands = Vec::new();
         if has_laws {
-            let mut binders = [self.components(&binder), self.collections(&binder)].concat();
+            let mut binders = [self.components(&binder), self.collections(&binder, caps)].concat();
             MAX_BINDERS.apply(&mut binders, caps);
             for inner in binders {
                 summands.push(self.terms(inner, binder.names.len(), caps));
@@ -196,13 +196,13 @@ impl<'a> Vocabulary<'a> {
     }
 
     /// Returns a binder inside `outer` for each sequence and each set that it can name. A set of components is only a test.
-    fn collections(&self, outer: &Binder) -> Vec<Binder> {
+    fn collections(&self, outer: &Binder, caps: &mut BTreeSet<Cap>) -> Vec<Binder> {
         let protocol = self.protocol;
         let mut binders = Vec::new();
         for variable in protocol.variables.indices() {
             let names = protocol.operand_names(variable);
             if let Some(cells) = protocol.cells(variable) {
-                for address in fillings(&names, &outer.operands) {
+                for address in fillings(&names, &outer.operands, caps) {
                     binders.push(self.elements(outer, variable, cells, &address));
                 }
             } else if let Some(fields) = protocol.member_fields(variable) {
@@ -210,7 +210,7 @@ impl<'a> Vocabulary<'a> {
                 if matches!(member, [only] if protocol.is_actor(&only.ty)) {
                     continue;
                 }
-                for address in fillings(address, &outer.operands) {
+                for address in fillings(address, &outer.operands, caps) {
                     let inner = outer.with(member.iter().map(|field| field.ty.clone()));
                     let guard = build::read(
                         protocol,
@@ -255,7 +255,7 @@ impl<'a> Vocabulary<'a> {
                 && protocol.enclosing_flag(variable).is_none()
                 && !is_record_set
             {
-                values.extend(reads(protocol, variable, &binder.operands));
+                values.extend(reads(protocol, variable, &binder.operands, caps));
             }
         }
 
