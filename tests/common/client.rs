@@ -203,12 +203,13 @@ impl Editor {
         self.request(method, json!({ "textDocument": { "uri": uri(name) }, "options": options })).unwrap()
     }
 
-    /// The code lenses of a document, once no result is pending.
+    /// The code lenses of a document, once no result is pending. Those that offer a check are omitted.
     #[track_caller]
     pub(crate) fn lenses(&mut self, name: &str) -> Vec<Value> {
         loop {
             let before = self.refreshes;
-            let lenses = self.about("textDocument/codeLens", name).as_array().unwrap().clone();
+            let mut lenses = self.about("textDocument/codeLens", name).as_array().unwrap().clone();
+            lenses.retain(|lens| lens["command"]["command"] != "paramcheck.checkProperty");
             let is_open = |lens: &Value| lens["command"]["title"].as_str().unwrap().ends_with('…');
             if !lenses.iter().any(is_open) {
                 return lenses;

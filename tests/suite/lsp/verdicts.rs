@@ -37,6 +37,53 @@ fn a_stuck_component_adds_the_verdict_of_local_deadlock() {
     assert_eq!(verdicts["local_deadlock"], "violated");
 }
 
+/// Returns the command of the lens with this title.
+fn command(editor: &mut Editor, name: &str, title: &str) -> Option<Value> {
+    let lenses = editor.about("textDocument/codeLens", name);
+    let mut commands = lenses.as_array().unwrap().iter().map(|lens| &lens["command"]);
+    commands.find(|command| command["title"] == title).cloned()
+}
+
+#[test]
+fn a_lens_requests_a_property_until_the_document_is_closed() {
+    let mut editor = Editor::start(&["--time-limit", "3600"]);
+    editor.open("m.rws", &text(RING));
+    assert!(!verdicts(&mut editor, "m.rws").contains_key("local_deadlock"));
+
+    let check = command(&mut editor, "m.rws", "check local_deadlock").unwrap();
+    editor.request("workspace/executeCommand", check.clone()).unwrap();
+    assert_eq!(verdicts(&mut editor, "m.rws")["local_deadlock"], "proved");
+    assert_eq!(command(&mut editor, "m.rws", "check local_deadlock"), None);
+
+    // No warning asks for the property here, because `deadlock` is violated too.
+    editor
+        .change("m.rws", json!([{ "text": "component C { states a, b; init a; a -> b; } system many C;" }]));
+    editor.diagnostics("m.rws");
+    let results = verdicts(&mut editor, "m.rws");
+    assert_eq!(results["deadlock"], "violated");
+    assert_eq!(results["local_deadlock"], "violated");
+
+    editor.close("m.rws");
+    assert!(editor.request("workspace/executeCommand", check).is_err());
+    editor.open("m.rws", &text(RING));
+    assert!(!verdicts(&mut editor, "m.rws").contains_key("local_deadlock"));
+    editor.end();
+}
+
+#[test]
+fn a_lens_requests_a_property_in_another_language() {
+    let mut editor = Editor::start(&["--time-limit", "3600"]);
+    editor.open(
+        "m.cub",
+        "var X : bool\ninit () { X = False }\ntransition t () requires { X = False } { X := True; }",
+    );
+
+    let check = command(&mut editor, "m.cub", "check deadlock").unwrap();
+    editor.request("workspace/executeCommand", check).unwrap();
+    assert_eq!(verdicts(&mut editor, "m.cub")["deadlock"], "violated");
+    editor.end();
+}
+
 #[test]
 fn titles_and_traces() {
     let mut editor = Editor::start(&["--time-limit", "3600"]);

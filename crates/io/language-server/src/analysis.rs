@@ -27,6 +27,8 @@ pub(crate) struct Analysis {
     pub(crate) diagnostics: Vec<Diagnostic>,
     /// The properties that are checked by default; none if the text has errors.
     pub(crate) properties: Vec<Anchor>,
+    /// The properties that are checked only on request.
+    pub(crate) on_request: Vec<Anchor>,
     /// The model's parameters. If there are any, no property is checked.
     pub(crate) parameters: Vec<String>,
     /// Whether the text was too expensive to analyze.
@@ -70,15 +72,25 @@ impl Analysis {
             .filter(|declaration| declaration.kind.category == Category::Property)
             .map(|declaration| (declaration.name.as_str(), declaration.span))
             .collect();
-        let properties = (loaded.model.iter().flat_map(|model| model.properties()))
-            .filter(|property| property.inclusion == Inclusion::Default)
-            .take(MAX_PROPERTIES)
-            .map(|property| Anchor {
-                name: property.name.clone(),
-                span: declared.get(property.name.as_str()).copied().or(property.span).unwrap_or(index.system),
-            })
-            .collect();
-        Analysis { index, diagnostics: loaded.diagnostics, properties, parameters, is_skipped: false }
+        let anchors = |inclusion: Inclusion, limit: usize| {
+            let all = loaded.model.iter().flat_map(|model| model.properties());
+            let mut anchors = Vec::new();
+            for property in all.filter(|property| property.inclusion == inclusion).take(limit) {
+                let span = declared.get(property.name.as_str()).copied().or(property.span);
+                anchors.push(Anchor { name: property.name.clone(), span: span.unwrap_or(index.system) });
+            }
+            anchors
+        };
+        let properties = anchors(Inclusion::Default, MAX_PROPERTIES);
+        let on_request = anchors(Inclusion::OnRequest, MAX_PROPERTIES - properties.len());
+        Analysis {
+            index,
+            diagnostics: loaded.diagnostics,
+            properties,
+            on_request,
+            parameters,
+            is_skipped: false,
+        }
     }
 }
 

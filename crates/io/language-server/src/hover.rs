@@ -1,7 +1,5 @@
 //! Hover texts in Markdown: for symbols, for keywords, and for technical terms in comments.
 
-use std::sync::Arc;
-
 use itertools::Itertools;
 use lsp_types::{Hover, HoverContents, MarkupContent, MarkupKind};
 use paramcheck_interface::editor::{Category, Symbol};
@@ -10,7 +8,7 @@ use paramcheck_text::source::Span;
 
 use crate::analysis::Anchor;
 use crate::document::Document;
-use crate::job::Report;
+use crate::worker::Reports;
 
 /// The maximum number of notes in a hover text, and of lines in a code block.
 const MAX_LINES: usize = 40;
@@ -20,15 +18,17 @@ const MAX_LINES: usize = 40;
 pub(crate) fn hover(
     document: &Document,
     offset: usize,
-    reports: &[Arc<Report>],
+    reports: &Reports,
     glossary: fn(&str) -> Option<String>,
 ) -> Option<Hover> {
     let analysis = document.analysis();
     let text = document.source.text.as_str();
     let index = &analysis.index;
     let results = |is_wanted: &dyn Fn(&Anchor) -> bool| -> Vec<String> {
-        let wanted = analysis.properties.iter().zip(reports).filter(|(anchor, _)| is_wanted(anchor));
-        wanted.map(|(_, report)| code_block("text", line::split(report.text.trim_end()))).collect()
+        let wanted =
+            analysis.properties.iter().chain(&analysis.on_request).filter(|anchor| is_wanted(anchor));
+        let finished = wanted.filter_map(|anchor| reports.get(&anchor.name)?.as_ref());
+        finished.map(|report| code_block("text", line::split(report.text.trim_end()))).collect()
     };
     let mut paragraphs = Vec::new();
     let span = if let names @ [first, ..] = index.at(offset) {

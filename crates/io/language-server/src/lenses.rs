@@ -1,19 +1,23 @@
-//! Code lenses: the verdict above each property, with a command that shows the counterexample.
-
-use std::sync::Arc;
+//! Code lenses: the verdict above each property, with a command that shows the counterexample. A property that is
+//! checked only on request first has a command that requests it.
 
 use itertools::Itertools;
 use lsp_types::{CodeLens, Command, Location, Range};
 use paramcheck_interface::Verdict;
 use paramcheck_text::source::Span;
 use serde::Serialize;
+use serde_json::json;
 
 use crate::analysis::{Anchor, SAMPLE_VALUES};
 use crate::document::{Allowance, Document};
 use crate::job::Report;
+use crate::worker::Reports;
 
 /// The command that shows a result. An editor that does not implement it gets the text from the server.
 pub(crate) const SHOW_TRACE: &str = "paramcheck.showTrace";
+
+/// The command that requests the check of a property. Its arguments are the document's URI and the property's name.
+pub(crate) const CHECK: &str = "paramcheck.checkProperty";
 
 /// The maximum number of lenses that report missing parameter values. Each such lens lists all parameters.
 const MAX_UNCHECKED: usize = 100;
@@ -37,8 +41,8 @@ struct LocatedStep<'a> {
     location: Option<Location>,
 }
 
-/// Returns the code lenses of a document. `reports` holds the results so far, in the order of the properties.
-pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLens> {
+/// Returns the code lenses of a document.
+pub(crate) fn lenses(document: &Document, reports: &Reports) -> Vec<CodeLens> {
     let analysis = document.analysis();
     let label = |title| Command { title, command: String::new(), arguments: None };
     let lens = |anchor: &Anchor, command| CodeLens {
@@ -62,21 +66,29 @@ pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLe
             .collect();
     }
 
-    let mut follow_ups = Vec::new();
-    for (anchor, report) in analysis.properties.iter().zip(reports) {
-        follow_ups.extend(report.follow_up.clone().map(|name| Anchor { name, span: anchor.span }));
-    }
-
-    let lenses = analysis.properties.iter().chain(&follow_ups).enumerate().map(|(position, anchor)| {
-        match reports.get(position) {
-            Some(report) if allowance.admits(1, report.text.len()) => {
-                lens(anchor, show_trace(document, anchor, report, &mut allowance))
-            }
-            Some(report) => lens(anchor, label(report.title.clone())),
-            None => lens(anchor, label(format!("checking {} …", anchor.name))),
+    let mut progress = |anchor: &Anchor| match reports.get(&anchor.name).and_then(Option::as_ref) {
+        Some(report) if allowance.admits(1, report.text.len()) => {
+            show_trace(document, anchor, report, &mut allowance)
         }
-    });
-    lenses.collect()
+        Some(report) => label(report.title.clone()),
+        None => label(format!("checking {} …", anchor.name)),
+    };
+
+    let mut lenses = Vec::new();
+    for anchor in &analysis.properties {
+        lenses.push(lens(anchor, progress(anchor)));
+    }
+    for anchor in &analysis.on_request {
+        let command =
+            if reports.contains_key(&anchor.name) { progress(anchor) } else { offer(document, anchor) };
+        lenses.push(lens(anchor, command));
+    }
+    lenses
+}
+
+fn offer(document: &Document, anchor: &Anchor) -> Command {
+    let arguments = vec![json!(document.uri.as_str()), json!(anchor.name)];
+    Command { title: format!("check {}", anchor.name), command: CHECK.to_owned(), arguments: Some(arguments) }
 }
 
 fn show_trace(document: &Document, anchor: &Anchor, report: &Report, allowance: &mut Allowance) -> Command {

@@ -218,7 +218,7 @@ impl Server {
     }
 
     fn forget(&mut self, uri: &Uri) {
-        self.worker.cancel(uri.as_str());
+        self.worker.forget(uri.as_str());
         self.documents.remove(uri.as_str());
         self.unpublished.retain(|unpublished| unpublished != uri);
     }

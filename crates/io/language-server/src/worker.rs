@@ -9,13 +9,16 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use lsp_server::Request;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value, json};
 
 use crate::Configuration;
 use crate::document::Document;
 use crate::job::{self, JobKind, Process, Report};
 use crate::outgoing::Outgoing;
+
+/// The properties of a document that have been scheduled, by name. Each has its result once it is finished.
+pub(crate) type Reports = FxHashMap<String, Option<Arc<Report>>>;
 
 /// The remaining work on a document.
 struct Task {
@@ -25,13 +28,25 @@ struct Task {
     properties: VecDeque<String>,
 }
 
+impl Task {
+    /// Adds a property, unless it has been scheduled before.
+    fn schedule(&mut self, property: &str, reports: &mut Reports) {
+        if !reports.contains_key(property) {
+            reports.insert(property.to_owned(), None);
+            self.properties.push_back(property.to_owned());
+        }
+    }
+}
+
 #[derive(Default)]
 struct State {
     tasks: VecDeque<Task>,
     /// The running process, with the URI of its document. Removing it cancels the job.
     current: Option<(String, Process)>,
-    /// The results so far by URI, in the order of the document's properties.
-    reports: FxHashMap<String, Vec<Arc<Report>>>,
+    /// The results so far, by URI.
+    reports: FxHashMap<String, Reports>,
+    /// The properties that the user has requested, by URI. They are checked again after each edit.
+    requested: FxHashMap<String, FxHashSet<String>>,
     /// Whether the editor supports refreshing its lenses.
     is_refreshing: bool,
     refreshes: usize,
@@ -40,11 +55,22 @@ struct State {
 struct Shared {
     state: Mutex<State>,
     wake: Condvar,
+    outgoing: Arc<Outgoing>,
 }
 
 impl Shared {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Releases the lock, and asks the editor to refresh its lenses.
+    fn refresh(&self, mut state: MutexGuard<'_, State>) {
+        if state.is_refreshing {
+            state.refreshes += 1;
+            let id = format!("refresh-{}", state.refreshes);
+            drop(state);
+            self.outgoing.send(Request::new(id.into(), "workspace/codeLens/refresh".to_owned(), ()));
+        }
     }
 }
 
@@ -54,12 +80,12 @@ pub(crate) struct Worker(Arc<Shared>);
 impl Worker {
     /// Starts the thread.
     pub(crate) fn start(configuration: Configuration, outgoing: Arc<Outgoing>) -> Self {
-        let shared = Arc::new(Shared { state: Mutex::default(), wake: Condvar::new() });
+        let shared = Arc::new(Shared { state: Mutex::default(), wake: Condvar::new(), outgoing });
         let worker = Arc::clone(&shared);
         // If the thread cannot be started, all other features still work.
         let _ = thread::Builder::new().spawn(move || {
             loop {
-                run_next_job(&worker, &configuration, &outgoing);
+                run_next_job(&worker, &configuration);
             }
         });
         Worker(shared)
@@ -78,26 +104,49 @@ impl Worker {
         state.current.take_if(|(current, _)| current == uri);
     }
 
-    /// Starts checking the properties of a document, unless a check has already started since the last
-    /// cancellation.
-    pub(crate) fn check(&self, document: &Document) {
-        let analysis = document.analysis();
-        let uri = document.uri.as_str().to_owned();
-        let mut state = self.0.lock();
-        if analysis.parameters.is_empty() && !state.reports.contains_key(&uri) {
-            state.reports.insert(uri.clone(), Vec::new());
-            let properties = analysis.properties.iter().map(|anchor| anchor.name.clone()).collect();
-            state.tasks.push_back(Task {
-                uri,
-                request: job::request(document.language, &document.source),
-                properties,
-            });
-            self.0.wake.notify_one();
-        }
+    /// Like [`Worker::cancel`], but also discards the requests of the user.
+    pub(crate) fn forget(&self, uri: &str) {
+        self.cancel(uri);
+        self.0.lock().requested.remove(uri);
     }
 
-    /// Returns the results so far for a document, in the order of its properties.
-    pub(crate) fn reports(&self, document: &Document) -> Vec<Arc<Report>> {
+    /// Starts checking the default and the requested properties of a document, except those that have been scheduled
+    /// since the last cancellation.
+    pub(crate) fn check(&self, document: &Document) {
+        let analysis = document.analysis();
+        if !analysis.parameters.is_empty() {
+            return;
+        }
+
+        let uri = document.uri.as_str();
+        let request = job::request(document.language, &document.source);
+        let mut task = Task { uri: uri.to_owned(), request, properties: VecDeque::new() };
+
+        let State { tasks, reports, requested, .. } = &mut *self.0.lock();
+        let reports = reports.entry(uri.to_owned()).or_default();
+        for anchor in &analysis.properties {
+            task.schedule(&anchor.name, reports);
+        }
+        for anchor in &analysis.on_request {
+            if requested.get(uri).is_some_and(|names| names.contains(&anchor.name)) {
+                task.schedule(&anchor.name, reports);
+            }
+        }
+
+        tasks.push_back(task);
+        self.0.wake.notify_one();
+    }
+
+    /// Checks a further property of a document, now and after each edit.
+    pub(crate) fn request(&self, document: &Document, property: &str) {
+        let uri = document.uri.as_str().to_owned();
+        self.0.lock().requested.entry(uri).or_default().insert(property.to_owned());
+        self.check(document);
+        self.0.refresh(self.0.lock());
+    }
+
+    /// Returns the results so far for a document.
+    pub(crate) fn reports(&self, document: &Document) -> Reports {
         self.0.lock().reports.get(document.uri.as_str()).cloned().unwrap_or_default()
     }
 }
@@ -109,7 +158,7 @@ impl Drop for Worker {
 }
 
 /// Waits for a job, runs it, and publishes its result unless it was canceled.
-fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgoing) {
+fn run_next_job(shared: &Shared, configuration: &Configuration) {
     let waited = shared.wake.wait_while(shared.lock(), |state| state.tasks.is_empty());
     let mut state = waited.unwrap_or_else(PoisonError::into_inner);
     let Some(mut task) = state.tasks.pop_front() else { return };
@@ -132,17 +181,16 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
         Err(error) => Err(format!("cannot start a child process: {error}")),
     };
     let Some(reports) = state.reports.get_mut(&task.uri) else { return };
-    task.properties.extend(reply.as_ref().ok().and_then(|report| report.follow_up.clone()));
-    reports.push(Arc::new(match reply {
+    let report = match reply {
         Ok(report) if (configuration.memory_left)() > 0 => report,
         Ok(report) => report.without_details(),
         Err(reason) => Report::unknown(&property, &reason),
-    }));
-    state.tasks.push_back(task);
-    if state.is_refreshing {
-        state.refreshes += 1;
-        let id = format!("refresh-{}", state.refreshes);
-        drop(state);
-        outgoing.send(Request::new(id.into(), "workspace/codeLens/refresh".to_owned(), ()));
+    };
+    if let Some(follow_up) = &report.follow_up {
+        task.schedule(follow_up, reports);
     }
+    reports.insert(property, Some(Arc::new(report)));
+
+    state.tasks.push_back(task);
+    shared.refresh(state);
 }

@@ -7,7 +7,7 @@ use lsp_types::{
 };
 
 use crate::diagnostics::EXPLAIN;
-use crate::lenses::SHOW_TRACE;
+use crate::lenses::{CHECK, SHOW_TRACE};
 use crate::positions::Encoding;
 
 /// Returns the response to `initialize`.
@@ -37,7 +37,7 @@ pub(super) fn initialize_result(encoding: Encoding) -> InitializeResult {
         }),
         code_lens_provider: Some(CodeLensOptions { resolve_provider: Some(false) }),
         execute_command_provider: Some(ExecuteCommandOptions {
-            commands: vec![SHOW_TRACE.to_owned(), EXPLAIN.to_owned()],
+            commands: vec![SHOW_TRACE.to_owned(), CHECK.to_owned(), EXPLAIN.to_owned()],
             work_done_progress_options: WorkDoneProgressOptions::default(),
         }),
         ..ServerCapabilities::default()

@@ -13,7 +13,7 @@ use super::{Response, Server, parse, to_json};
 use crate::diagnostics::{EXPLAIN, explanations};
 use crate::document::Document;
 use crate::hover::hover;
-use crate::lenses::{SHOW_TRACE, lenses};
+use crate::lenses::{CHECK, SHOW_TRACE, lenses};
 use crate::{navigation, rename};
 
 /// The parameters common to all requests about a document.
@@ -64,7 +64,7 @@ impl Server {
                 let CodeActionParams { range, .. } = parse(params.clone())?;
                 to_json(self.document(params)?.map(|document| explanations(document, range)))
             }
-            "workspace/executeCommand" => execute(&parse(params)?),
+            "workspace/executeCommand" => self.execute(&parse(params)?),
             _ => Err((ErrorCode::MethodNotFound, format!("unknown method `{method}`"))),
         }
     }
@@ -84,18 +84,30 @@ impl Server {
             None => to_json(Value::Null),
         }
     }
-}
 
-/// Runs a workspace command. Every command returns a string.
-fn execute(params: &ExecuteCommandParams) -> Response {
-    let argument = params.arguments.first();
-    let text = match params.command.as_str() {
-        SHOW_TRACE => argument.and_then(|trace| trace.get("text")?.as_str()).map(str::to_owned),
-        EXPLAIN => argument
-            .and_then(Value::as_str)
-            .and_then(codes::find)
-            .map(|code| format!("{}: {}\n\n{}\n", code.id, code.title, code.explanation.trim())),
-        _ => None,
-    };
-    to_json(text.ok_or_else(|| (ErrorCode::InvalidParams, "unknown command or invalid argument".to_owned()))?)
+    /// Runs a workspace command. Every command returns a string.
+    fn execute(&self, params: &ExecuteCommandParams) -> Response {
+        let argument = params.arguments.first();
+        let text = match params.command.as_str() {
+            SHOW_TRACE => argument.and_then(|trace| trace.get("text")?.as_str()).map(str::to_owned),
+            CHECK => self.request_check(&params.arguments),
+            EXPLAIN => argument
+                .and_then(Value::as_str)
+                .and_then(codes::find)
+                .map(|code| format!("{}: {}\n\n{}\n", code.id, code.title, code.explanation.trim())),
+            _ => None,
+        };
+        to_json(
+            text.ok_or_else(|| (ErrorCode::InvalidParams, "unknown command or invalid argument".to_owned()))?,
+        )
+    }
+
+    /// Runs [`CHECK`]. Returns `None` unless an open document offers the property.
+    fn request_check(&self, arguments: &[Value]) -> Option<String> {
+        let [Value::String(uri), Value::String(name)] = arguments else { return None };
+        let document = self.documents.get(uri)?;
+        let anchor = document.analysis().on_request.iter().find(|anchor| anchor.name == *name)?;
+        self.worker.request(document, &anchor.name);
+        Some(format!("checking {name}"))
+    }
 }
