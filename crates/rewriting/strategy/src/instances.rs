@@ -2,7 +2,7 @@
 //!
 //! | subject | modules |
 //! | --- | --- |
-//! | the choice of instances | [`sizes`], [`enumeration`] |
+//! | the choice of instances | [`sizes`], [`enumeration`], and [`pinning`] for the values of their parameters |
 //! | many instances | [`sweep`], [`starts`] for their initial states, and `explorer` for the provers' queries |
 //! | one instance | [`encoded`] chooses between [`safety`] and `net`; [`temporal`], [`initial`] |
 //! | the steps of one instance | a [`system`] is ground or [`interned`] |
@@ -20,6 +20,7 @@ pub mod initial;
 pub mod interned;
 pub(crate) mod net;
 pub mod numbers;
+pub mod pinning;
 pub mod safety;
 pub mod sizes;
 pub mod starts;

@@ -23,6 +23,7 @@ use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 
 use crate::fairness::{below, granted, ltl_assumption};
+use crate::instances::pinning;
 
 /// A model with its properties.
 #[derive(Clone, Copy)]
@@ -120,7 +121,7 @@ impl<'a> Subject<'a> {
     /// # Errors
     /// The instance is too large, or the budget is exhausted.
     pub fn instance(self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
-        Instance::new(self.protocol, net, &self.signature(self.goals), budget)
+        pinning::checked(Instance::new(self.protocol, net, &self.signature(self.goals), budget)?)
     }
 
     /// Like [`Subject::instance`], in the given representation, or else in [the better one](Representation::of).
@@ -134,7 +135,8 @@ impl<'a> Subject<'a> {
         budget: &Budget,
     ) -> Result<Instance<'a>, NotBuilt> {
         let representation = representation.unwrap_or_else(|| Representation::of(self.protocol, net));
-        Instance::represented(self.protocol, net, &self.signature(self.goals), representation, budget)
+        let signature = self.signature(self.goals);
+        pinning::checked(Instance::represented(self.protocol, net, &signature, representation, budget)?)
     }
 
     /// Whether an interned instance may help where a flat one has failed.

@@ -37,7 +37,6 @@ use std::sync::Arc;
 
 use paramcheck_base::index::Idx;
 use paramcheck_interface::PropertyId;
-use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::expansion::Expansion;
@@ -46,6 +45,7 @@ use self::arithmetic::Arithmetic;
 use self::solved::Solved;
 use self::system::decider::Decider;
 use crate::Tuning;
+use crate::instances::pinning;
 use crate::instances::sizes::{largest_size, searched_sizes};
 use crate::instances::sweep::Observations;
 use crate::subject::Subject;
@@ -183,8 +183,8 @@ impl<'s> Problem<'s> {
     /// Whether the search of [`Problem::sizes`] counts as a proof, because the model has no other instances.
     pub(crate) fn is_exhaustible(&self) -> bool {
         let is_wanted = self.tuning.is_unrestricted() && !self.tuning.skips("search/exhaustive");
-        let has_all_values = self.subject.protocol.parameters.pinned == Pinned::None;
-        is_wanted && has_all_values && largest_size(self.subject.architecture()) == Some(*self.sizes().end())
+        let is_finite = largest_size(self.subject.architecture()) == Some(*self.sizes().end());
+        is_wanted && is_finite && pinning::keeps_all_runs(self.subject)
     }
 
     /// Whether a safety property is about the states of components that interact, whatever guards these have. Sets of

@@ -6,18 +6,14 @@ use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Instant};
 use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId};
-use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
-use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_strategy::instances::sizes::largest_size;
+use paramcheck_rewriting_strategy::instances::pinning;
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Record, Task};
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
 use paramcheck_rewriting_strategy::{EngineChoice, Tuning};
-use paramcheck_rewriting_unfolding::enumerate::smallest_tree;
-use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::counts::grouped;
 use paramcheck_text::diagnostic::Diagnostic;
 use serde_json::json;
@@ -51,8 +47,8 @@ impl Engine for AllSizes<'_> {
         report: &mut dyn FnMut(Early),
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let model = self.model;
-        if needs_pinning(model, budget) {
-            let protocol = Arc::new(model.protocol.with_pinned(Pinned::Large));
+        if let Some(pinned) = pinning::choose(model.subject(), budget) {
+            let protocol = Arc::new(model.protocol.with_pinned(pinned));
             let model = &RewritingModel { protocol, ..model.clone() };
             let engine = AllSizes { model, tuning: self.tuning.clone(), shows_interim: self.shows_interim };
             return engine.decide(properties, purpose, budget, report);
@@ -213,20 +209,6 @@ impl AllSizes<'_> {
         }
         warnings
     }
-}
-
-/// Whether the large parameters remain to be [pinned](Pinned). They keep all their values if a search of all instances
-/// could be a proof.
-fn needs_pinning(model: &RewritingModel, budget: &Budget) -> bool {
-    let parameters = &model.protocol.parameters;
-    if parameters.variables.is_empty() || parameters.pinned != Pinned::None {
-        return false;
-    }
-
-    let system = &model.core.system;
-    let Some(tree) = largest_size(system).and_then(|_| smallest_tree(system)) else { return true };
-    let net = unfold(system, &tree);
-    matches!(model.subject().represented(&net, None, budget), Err(NotBuilt::TooLarge(_)))
 }
 
 /// Whether a liveness proof also covers the runs that exceed every bound. Without cases, all states are final.

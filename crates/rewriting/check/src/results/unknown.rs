@@ -10,6 +10,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, Detail, Property, PropertyId, Reason, Status, Unknown};
 use paramcheck_rewriting_automata::direct::live::RecurrentSet;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
+use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -230,7 +231,8 @@ pub(crate) fn result(
     result.details.extend(explored);
 
     // A check of selected sizes needs all values of the parameters.
-    let has_all_values = problem.seen.borrow().starts.pinned.is_empty();
+    let has_all_values = problem.seen.borrow().starts.pinned.is_empty()
+        && !matches!(model.protocol.parameters.pinned, Pinned::Unread(_));
     if has_all_values && (task.gap.is_some() || task.explored.up_to_size > 0) {
         evidence.next_sizes = next_sizes(model, problem, task, &mut result, budget);
     }

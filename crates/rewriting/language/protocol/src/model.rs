@@ -13,7 +13,7 @@ pub(crate) mod notation;
 mod types;
 pub mod value_sorts;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub use expression::{
@@ -133,12 +133,14 @@ pub struct Parameters {
 
 /// A choice of the parameters that start with only a few of their values in an instance. The runs of such an instance
 /// are runs of the model, but it lacks others. So it can yield an initial state, a counterexample or samples, but no
-/// proof.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// proof, unless the pinned parameters are unread.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Pinned {
     /// No parameter. An instance with too many values is not built.
     #[default]
     None,
+    /// These parameters, which only the assumptions read. An instance with too many values of the others is not built.
+    Unread(BTreeSet<VariableId>),
     /// The parameters that have too many values for a search.
     Large,
     /// All parameters, with only their least values. The large ones have these with `Large` too.

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
-use paramcheck_rewriting_protocol::model::{Protocol, VariableId};
+use paramcheck_rewriting_protocol::model::{Pinned, Protocol, VariableId};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::enumerate::balanced_tree;
@@ -44,8 +44,7 @@ pub struct Starts {
 impl Starts {
     /// Records an instance whose initial states have been enumerated. Instances may be repeated.
     pub fn record(&mut self, protocol: &Protocol, encoded: &Encoded<'_>) {
-        let pinned =
-            encoded.system().map(|(instance, _)| instance.pinned_free_parameters()).unwrap_or_default();
+        let pinned = encoded.system().map(|(instance, _)| lacking_values(instance)).unwrap_or_default();
         if !encoded.is_excluded() {
             self.note(encoded.net, encoded.has_initial_state(), pinned);
         }
@@ -72,7 +71,7 @@ impl Starts {
         }
 
         let state = budget.bounded(INSTANCE_WORK, |budget| initial_state(&instance, budget))?;
-        self.note(net, state.is_some(), instance.pinned_free_parameters());
+        self.note(net, state.is_some(), lacking_values(&instance));
         if self.start.is_none() {
             self.start = state.map(|state| checked(&instance, &state));
         }
@@ -132,6 +131,14 @@ impl Starts {
     /// Returns an initial state that the reference semantics has confirmed, if one is known.
     pub fn start(&self, protocol: &Protocol) -> Option<Start> {
         self.start.clone().or_else(|| Start::declared(protocol))
+    }
+}
+
+/// Returns the free parameters whose other values may have further runs.
+fn lacking_values(instance: &Instance<'_>) -> Vec<VariableId> {
+    match instance.protocol.parameters.pinned {
+        Pinned::Unread(_) => Vec::new(),
+        _ => instance.pinned_free_parameters(),
     }
 }
 

@@ -8,8 +8,6 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Options, Verdict};
-use paramcheck_rewriting_protocol::lower;
-use paramcheck_rewriting_strategy::instances::sizes::largest_size;
 use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::every;
@@ -50,18 +48,11 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
     expected.retain(|_, verdict| *verdict != Verdict::Unknown);
     let decided = expected.keys().map(String::as_str).collect_vec();
 
-    let protocol = lower::load(&text).protocol;
-    let is_finite = protocol.is_some_and(|protocol| largest_size(&protocol.architecture).is_some());
-
     let mut variants = Vec::new();
     for edit in Edit::ALL {
         let mut kept = decided.clone();
         let removes_instances = matches!(edit, Edit::Assume | Edit::Lopsided);
         kept.retain(|name| !removes_instances || expected[*name] == Verdict::Proved);
-
-        // This is a known gap: even an unread parameter with too many values disables the proof by exhaustive search.
-        let disables_search = edit == Edit::Parameter && is_finite;
-        kept.retain(|name| !disables_search || expected[*name] != Verdict::Proved);
 
         let edited = edit.apply(&text).filter(|_| !kept.is_empty());
         variants.extend(edited.map(|edited| (format!("{edit:?}"), verdicts(&edited, &kept))));
@@ -77,6 +68,9 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
             lost.push(format!("{path}, {variant}: `{name}` is {}", verdict.name()));
         }
     }
+
+    // The slow tests take an hour, so `--nocapture` shows their progress.
+    eprintln!("{path} loses {lost:?}");
     lost
 }
 

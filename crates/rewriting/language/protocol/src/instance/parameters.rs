@@ -72,7 +72,12 @@ impl Instance<'_> {
             self.types[parameters.variables[position]] = Type::range(0, greatest as i64);
 
             let is_excessive = combinations * (greatest + 1) > MAX_COMBINATIONS;
-            if parameters.pinned != Pinned::None && (is_excessive || greatest > MAX_BOUND as i128) {
+            let is_pinned = match &parameters.pinned {
+                Pinned::None => false,
+                Pinned::Unread(unread) => unread.contains(&parameters.variables[position]),
+                Pinned::Large | Pinned::All => is_excessive || greatest > MAX_BOUND as i128,
+            };
+            if is_pinned {
                 large.push(position);
             } else if is_excessive {
                 return Err(TOO_MANY);

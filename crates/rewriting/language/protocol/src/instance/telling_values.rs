@@ -1,5 +1,5 @@
 //! Chooses the values with which a search starts if a parameter is [pinned](crate::model::Pinned). This is a heuristic:
-//! such a search proves nothing, and each initial state is checked against the assumptions.
+//! no proof depends on the choice, and each initial state is checked against the assumptions.
 
 use std::collections::BTreeSet;
 
