@@ -145,6 +145,8 @@ pub struct Instance<'a> {
     pub representation: Representation,
     /// The first parameter whose values were too many to try, as in "`t` of `deliver`". It is only for messages.
     pub unconfined: OnceLock<String>,
+    /// Set once a value has not fit 64 bits. It is only for messages.
+    pub overflow: OnceLock<()>,
     /// The values with which a search starts for each [pinned](crate::model::Pinned) parameter, in ascending order.
     pub pinned: BTreeMap<VariableId, Vec<i64>>,
     pub(crate) storage: IndexVec<VariableId, Storage>,
@@ -228,6 +230,7 @@ impl<'a> Instance<'a> {
             .for_each(|(id, component)| members[component.component_type].push(reference(id)));
         let mut instance = Instance {
             unconfined: OnceLock::new(),
+            overflow: OnceLock::new(),
             pinned: BTreeMap::new(),
             protocol,
             net,

@@ -140,12 +140,13 @@ pub(super) fn incomplete_in(instance: &Instance<'_>, reason: Incomplete, max_sta
             Reason::StateLimit,
             format!("{reason}: the guard allows too many values of {parameter}"),
         ),
-        Incomplete::Steps if instance.is_interned() => {
-            Unknown::new(Reason::StateLimit, format!("{reason}, or a number exceeds 64 bits"))
+        Incomplete::Steps if instance.overflow.get().is_some() => {
+            Unknown::new(Reason::Unsupported, "a number exceeds 64 bits")
         }
-        Incomplete::Goal => {
-            Unknown::new(Reason::Unsupported, format!("{reason}: it has too many cases, or exceeds 64 bits"))
+        Incomplete::Goal if instance.overflow.get().is_some() => {
+            Unknown::new(Reason::Unsupported, format!("{reason}: a number exceeds 64 bits"))
         }
+        Incomplete::Goal => Unknown::new(Reason::Unsupported, format!("{reason}: it has too many cases")),
         _ => incomplete(reason, max_states),
     }
 }

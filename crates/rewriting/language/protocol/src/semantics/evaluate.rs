@@ -25,9 +25,6 @@ use crate::model::{
 /// The runtime error of a natural number below 0, which is encoded as `none`.
 const NEGATIVE: &str = "the number is negative";
 
-/// The outcome of a number that does not fit 64 bits: the evaluation gives up.
-const OVERFLOW: Stop = Stop::Work;
-
 /// Some indices of an element.
 pub(super) type Key = SmallVec<[i64; 4]>;
 
@@ -111,9 +108,15 @@ impl<'a> Evaluator<'a> {
         let mut sum: i64 = 0;
         for value in self.range(local, body, 0)? {
             self.bind(local, value);
-            sum = sum.checked_add(self.value(body)?).ok_or(OVERFLOW)?;
+            sum = sum.checked_add(self.value(body)?).ok_or_else(|| self.overflow())?;
         }
         Ok(sum)
+    }
+
+    /// Gives up on a number that does not fit 64 bits.
+    fn overflow(&self) -> Stop {
+        self.interpreter.instance.overflow.get_or_init(|| ());
+        Stop::Work
     }
 
     /// Returns the number of rows in a table, if the sum of `body` over `local` counts all members of that set.
@@ -282,7 +285,7 @@ impl<'a> Evaluator<'a> {
                     let problem = "the divisor is not positive".to_owned();
                     return Err(Halt::Fault(Fault { span: expression.span, problem }));
                 }
-                operator.apply(left, right).ok_or(OVERFLOW)?
+                operator.apply(left, right).ok_or_else(|| self.overflow())?
             }
             ExprKind::Value(number) => self.value(number)? - instance.zero(&number.ty),
             ExprKind::Numbered(integer) => {
