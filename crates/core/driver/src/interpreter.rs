@@ -288,10 +288,13 @@ impl<'a> CommandInterpreter<'a> {
             text +=
                 &self.margins.indented(2 + digits - number.len()).wrap(&format!("{number}. {}", step.label));
         }
-        Ok(match enabled.count {
-            count if count > limit => format!("{text}  … and {} more\n", count - limit),
-            _ => text,
-        })
+        if enabled.count > limit {
+            text += &format!("  … and {} more\n", enabled.count - limit);
+        }
+        if let Some(note) = self.simulator.note_on_choice() {
+            text += &self.margins.indented(2).wrap(&format!("note: {note}"));
+        }
+        Ok(text)
     }
 
     /// Returns the properties that the current state violates.

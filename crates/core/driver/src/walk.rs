@@ -295,6 +295,11 @@ impl<S: Semantics> Simulator for Walk<S> {
         self.semantics.caveat()
     }
 
+    fn note_on_choice(&self) -> Option<String> {
+        let Start::Open { variable, .. } = self.current else { return None };
+        self.semantics.note_on_choice(variable)
+    }
+
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt> {
         let run = self.run()?;
         let truth = self.semantics.judge(property, &run, budget)?;

@@ -116,6 +116,11 @@ pub trait Semantics {
         None
     }
 
+    /// Returns a note for the user if [`Semantics::initial`] offers only a selection of the values of this variable.
+    fn note_on_choice(&self, _variable: usize) -> Option<String> {
+        None
+    }
+
     /// Whether `witnesses`, a nonempty list as in [`Trace::witnesses`], are the witnesses of a counterexample to
     /// `property`. By default, counterexamples have none.
     fn has_witnesses(
@@ -298,6 +303,8 @@ pub trait Simulator {
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt>;
     /// See [`Semantics::caveat`].
     fn caveat(&self) -> Option<String>;
+    /// Applies [`Semantics::note_on_choice`] to the variable whose initial value is chosen next, if there is one.
+    fn note_on_choice(&self) -> Option<String>;
     /// Applies [`Semantics::has_witnesses`] to the run up to the current position.
     fn has_witnesses(
         &mut self,

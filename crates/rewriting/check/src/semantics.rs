@@ -720,6 +720,16 @@ impl Semantics for Reference<'_> {
         Ok(self.explainer(&state.values).why(pattern)?)
     }
 
+    fn note_on_choice(&self, variable: usize) -> Option<String> {
+        let slot = self.instance.entry_slots(self.entries[variable]).next()?;
+        let id = self.instance.slots[slot].variable;
+        let name = &self.instance.protocol.variables[id].name;
+        let note = format!(
+            "`{name}` has too many values to list; `{name}=VALUE` on the command line selects another"
+        );
+        self.instance.pinned.contains_key(&id).then_some(note)
+    }
+
     fn caveat(&self) -> Option<String> {
         self.incomplete_replay.as_ref().map(|detail| format!("replayed {}", detail.text))
     }
