@@ -17,7 +17,7 @@ syntax match rwsControl /\<\%(all\|some\|each\|within\|\%(left\|right\)\s\+of\)\
 syntax match rwsFormula /\<\%(left\|right\|next\|first\|last\|above\|below\|meets\)\ze\s\+\%(of\>\)\@![A-Za-z_]/
 syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/
 syntax match rwsDeclaration /\<\%(live\|unfair\|fair\s\+\%(weak\|strong\)\)\ze\s\+[A-Za-z_*]/
-syntax match rwsFormula /\<\%(always\|eventually\|possible\)\ze\s\+[A-Za-z_]/
+syntax match rwsFormula /\<\%(always\|eventually\|possible\)\ze\s\+[A-Za-z_#!(]/
 syntax match rwsFormula /\%(=\s*\)\@<=terminates\ze\s*;/
 syntax match rwsDeclaration /\<\%(const\|param\|type\|var\|def\|action\|invariant\)\ze\s\+[A-Za-z_]/
 syntax match rwsDeclaration /\%(\<type\s\+\k\+\s\+\)\@80<=ordered\>/

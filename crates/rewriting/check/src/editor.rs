@@ -299,7 +299,8 @@ impl<'a> Indexer<'a> {
                 if let Some(binder) = &response.binder {
                     binder.groups().for_each(|group| self.bind_typed(LOCAL, &group.names, &group.domain));
                 }
-                self.values(response.from.iter().chain([&response.to]));
+                let written = response.from.iter().filter(|_| !response.is_recurrence);
+                self.values(written.chain([&response.to]));
             }
             Item::Fairness(fairness) => {
                 fairness.items.iter().flat_map(|item| &item.members).for_each(|item| self.transitions(item))

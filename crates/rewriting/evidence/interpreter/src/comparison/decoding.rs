@@ -8,6 +8,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
 use paramcheck_rewriting_protocol::model::{self, Domain, FLAG, Initial, NONE};
 use paramcheck_rewriting_rules::rule::Atom;
+use paramcheck_rewriting_syntax::ast::data::Shape;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::{Compared, Exit};
@@ -24,7 +25,7 @@ pub(super) fn architecture<'a>(
     let system = &instance.protocol.architecture;
     let mut architecture = match (&declarations.shape, declarations.start) {
         (Some(shape), _) => {
-            let members = members(instance);
+            let members = members(instance, shape);
             let parts = members.iter().map(|member| member.part).dedup_with_count().collect_vec();
             let is_listed = parts.iter().map(|(_, part)| *part).eq(0..shape.parts.len());
             if !is_listed || parts.iter().any(|&(count, part)| count > 1 && !shape.parts[part].is_many) {
@@ -100,7 +101,7 @@ fn derivation(instance: &Instance<'_>, node: usize) -> Derivation {
 }
 
 /// Describes an instance of a shape. The predicate of a part has its number, except at the root and in a tree.
-fn members(instance: &Instance<'_>) -> Vec<Member> {
+fn members(instance: &Instance<'_>, shape: &Shape) -> Vec<Member> {
     let system = &instance.protocol.architecture;
     let tree = &instance.net.tree().nodes;
     let nodes =
@@ -113,8 +114,9 @@ fn members(instance: &Instance<'_>) -> Vec<Member> {
         let ancestors = std::iter::successors(Some(node), |child| {
             tree.iter().position(|parent| parent.children.contains(child))
         });
+        let unnumbered = if predicate.starts_with("Child") { shape.inside().len() - 1 } else { 0 };
         members.push(Member {
-            part: number.unwrap_or(usize::from(predicate.starts_with("Child"))),
+            part: number.unwrap_or(unnumbered),
             parent: ancestors.skip(1).find_map(|ancestor| nodes.iter().position(|other| *other == ancestor)),
         });
     }

@@ -147,10 +147,12 @@ impl<'a> Builder<'a> {
         }
 
         let (message, help) = match (topology, self.shape.inside()) {
+            (Topology::Tree, [nodes]) if nodes.is_many => return Ok(()),
             (Topology::Tree, [root, nodes]) if !root.is_many && nodes.is_many => return Ok(()),
-            (Topology::Tree, _) => {
-                ("a tree consists of a root and `many` nodes", "system tree Node, many Node by child;")
-            }
+            (Topology::Tree, _) => (
+                "a tree consists of `many` nodes, which may follow a root",
+                "system tree many Node by child;",
+            ),
             (Topology::Star, [center, others @ ..]) if center.is_many || others.is_empty() => (
                 "a star consists of one component and further parts",
                 "system star Server, many Client by use;",
@@ -299,7 +301,9 @@ impl<'a> Builder<'a> {
 
     /// The rules of a tree. `Children` creates no component, so that `above` does not relate siblings.
     fn tree(&self) -> Vec<Rule> {
-        let [root, node] = [&self.shape.parts[0], &self.shape.parts[1]];
+        // A single part also supplies the root.
+        let parts = self.shape.inside();
+        let [root, node] = [&parts[0], &parts[parts.len() - 1]];
         let children = |parent| self.call("Children", &[parent]);
         let child = || self.call("Child", &["parent"]);
         let create = |calls| self.create(&["x"], node, Some(["parent", "x"]), calls);

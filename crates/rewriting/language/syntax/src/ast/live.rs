@@ -77,11 +77,12 @@ pub struct LivenessDefinition {
 }
 
 impl LivenessDefinition {
-    /// Reads `a ~> b`, `a.x ~> b.y` or `possible b` as a property about conditions, if `a` or `b` is among the
-    /// [`conditions`](Model::condition_names).
+    /// Reads `a ~> b`, `a.x ~> b.y`, `always eventually b` or `possible b` as a property about conditions, if `a` or `b` is
+    /// among the [`conditions`](Model::condition_names).
     pub fn as_response(&self, conditions: &BTreeSet<String>) -> Option<ResponseDefinition> {
         let from = match (self.form, &self.from[..]) {
             (Form::Response, [from]) => Some(from.as_expression()?),
+            (Form::AlwaysEach, []) => Some(truth(self.span)),
             (Form::PossibleEach, []) => None,
             _ => return None,
         };
@@ -94,6 +95,7 @@ impl LivenessDefinition {
             name: self.name.clone(),
             binder: None,
             is_possibility: from.is_none(),
+            is_recurrence: self.form == Form::AlwaysEach,
             from,
             to,
             hints: self.hints.clone(),
@@ -115,10 +117,17 @@ pub struct ResponseDefinition {
     pub to: Expression,
     /// Whether the property is `possible B`: some run from every reachable state reaches `B`. It then has no `from`.
     pub is_possibility: bool,
+    /// Whether the property is written `always eventually B`. Its `from` is then `true`, so this does not affect its meaning.
+    pub is_recurrence: bool,
     /// The names after `by`, which guide the search for a proof.
     pub hints: Vec<Ident>,
     /// The span of the item, excluding the `;`.
     pub span: Span,
+}
+
+/// Returns the condition `true`, which is the left side that `always eventually` implies.
+pub(crate) fn truth(span: Span) -> Expression {
+    Expression { kind: Kind::Name(Ident { text: "true".to_owned(), span }), span }
 }
 
 /// The syntactic forms of a liveness property.

@@ -18,13 +18,13 @@ use crate::ast::Item;
 use crate::ast::data::Expression;
 use crate::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, ResponseDefinition, States, Strength,
-    Transitions,
+    Transitions, truth,
 };
 use crate::codes;
 use crate::vocabulary::{Symbol, TokenKind};
 
 const FORMS: &str = "the supported forms are `s ~> [some] t`, `CONDITION ~> CONDITION`, `always eventually [some] t`, \
-    `eventually some t`, `eventually CONDITION`, `possible [some] t` and `terminates`";
+    `eventually some t`, `[always] eventually CONDITION`, `possible [some] t` and `terminates`";
 
 const SOME_AFTER_CONDITION: &str = "after a condition, write `exists c in T: …` or `#t >= 1`";
 
@@ -85,7 +85,8 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     } else if has_modality(input) || begins_quantifier(input) && has_arrow(input) {
         return response(start, name, input);
     } else if begins_quantifier(input) {
-        let help = "a quantifier needs `~>`, `eventually` or `possible`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
+        let help =
+            "a quantifier needs `~>`, `eventually`, `always eventually` or `possible`, and then a condition";
         return input.fail(no_form(input, help));
     }
 
@@ -143,6 +144,7 @@ fn leads_to(start: Span, name: Ident, input: Input<'_>) -> ParseResult<'_, Item>
         from: Some(from.clone()),
         to: to.clone(),
         is_possibility: false,
+        is_recurrence: false,
         hints,
         span,
     };
@@ -205,43 +207,48 @@ fn begins_some(input: Input<'_>) -> bool {
     input.word() == "some" && input.peek_at(1).kind == TokenKind::Name
 }
 
-/// Whether `eventually CONDITION` or `possible CONDITION` comes next, possibly after a `forall`.
+/// Whether a modality and a condition come next, possibly after a `forall`.
 fn has_modality(input: Input<'_>) -> bool {
     if input.at_word("forall") && begins_quantifier(input) {
         let colon = input.skip_to(|input| matches!(input.word(), ":" | ";") || begins_item(input));
-        return begins_modality(colon.advance());
-    }
-    // `possible` also takes a list of states, unless an operator follows it.
-    if input.at_word("possible") {
-        let is_list = list(input.advance(), states).is_ok_and(|(rest, _)| {
-            rest.is_at_end() || matches!(rest.word(), ";" | "~>") || begins_hints(rest) || begins_item(rest)
-        });
-        return begins_modality(input) && !is_list && expression(input.advance()).is_ok();
+        return after_modality(colon.advance()).is_some();
     }
 
-    // Only states are listed with commas.
-    begins_modality(input) && !input.is_ahead(2, Symbol::Comma)
+    let Some(operand) = after_modality(input) else { return false };
+    if input.at_word("eventually") {
+        // Only states are listed with commas.
+        return !operand.is_ahead(1, Symbol::Comma);
+    }
+
+    // The other modalities also take a list of states, unless an operator follows it.
+    let is_list = list(operand, states).is_ok_and(|(rest, _)| {
+        rest.is_at_end() || matches!(rest.word(), ";" | "~>") || begins_hints(rest) || begins_item(rest)
+    });
+    !is_list && expression(operand).is_ok()
 }
 
-/// Whether `eventually` or `possible` comes next, and is followed by a condition.
-fn begins_modality(input: Input<'_>) -> bool {
-    let operand = input.advance();
+/// Skips the modality `eventually`, `always eventually` or `possible`, if it comes next and a condition may follow it.
+fn after_modality(input: Input<'_>) -> Option<Input<'_>> {
+    let operand = match [input.word(), input.advance().word()] {
+        ["always", "eventually"] => input.advance().advance(),
+        ["eventually" | "possible", _] => input.advance(),
+        _ => return None,
+    };
     let is_operand = matches!(operand.kind(), TokenKind::Name | TokenKind::Number)
         || matches!(operand.word(), "#" | "(" | "!" | "{");
-    matches!(input.word(), "eventually" | "possible")
-        && is_operand
-        && !matches!(operand.word(), "some" | "always" | "all" | "every" | "each")
+    let is_keyword = matches!(operand.word(), "some" | "always" | "all" | "every" | "each");
+    (is_operand && !is_keyword).then_some(operand)
 }
 
-/// Parses `forall c in T: A ~> B`, or the same with `eventually B` or `possible B`. Without parentheses, the quantifier
-/// extends over both sides.
+/// Parses `forall c in T: A ~> B`, or the same with a modality and `B`. Without parentheses, the quantifier extends over
+/// both sides.
 fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, Item> {
-    let mut bound = None;
+    let mut quantified = None;
     if input.at_word("forall") && begins_quantifier(input) {
         let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
         let (rest, (parsed, _)) = (|input| binder(input, 0), colon).parse(input.advance())?;
         input = rest;
-        bound = Some(parsed);
+        quantified = Some(parsed);
     }
     if begins_quantifier(input) {
         let message = "it is unclear whether this quantifier extends over `~>`";
@@ -249,10 +256,12 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T, r in U:`, can apply to both sides"));
     }
 
-    let is_possibility = begins_modality(input) && input.at_word("possible");
-    let (input, from) = match begins_modality(input) {
-        true => (input.advance(), None),
-        false => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
+    let operand = after_modality(input);
+    let is_possibility = operand.is_some() && input.at_word("possible");
+    let is_recurrence = operand.is_some() && input.at_word("always");
+    let (input, from) = match operand {
+        Some(operand) => (operand, is_recurrence.then(|| truth(input.peek().span))),
+        None => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
     };
     if begins_some(input) {
         return input.fail(no_form(input, SOME_AFTER_CONDITION));
@@ -260,18 +269,10 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
     let (input, to) = expression(input)?;
     let (input, hints) = final_hints(input)?;
 
-    Ok((
-        input,
-        Item::Response(ResponseDefinition {
-            name,
-            binder: bound,
-            from,
-            to,
-            is_possibility,
-            hints,
-            span: input.span_from(start),
-        }),
-    ))
+    let span = input.span_from(start);
+    let response =
+        ResponseDefinition { name, binder: quantified, from, to, is_possibility, is_recurrence, hints, span };
+    Ok((input, Item::Response(response)))
 }
 
 /// Whether `by NAME` comes next.

@@ -313,7 +313,7 @@ impl<'a> Printer<'a> {
     /// Lays out `forall c in T: A ~> B`.
     pub(super) fn leads_to(
         &mut self,
-        ResponseDefinition { binder, from, to, is_possibility, .. }: &ResponseDefinition,
+        ResponseDefinition { binder, from, to, is_possibility, is_recurrence, .. }: &ResponseDefinition,
     ) -> Doc {
         let mut parts = Vec::new();
         if let Some(binder) = binder {
@@ -324,6 +324,7 @@ impl<'a> Printer<'a> {
             ]);
         }
         match from {
+            _ if *is_recurrence => parts.push(self.operand("always eventually ", to, 1)),
             Some(from) => {
                 parts.extend([self.expression(from, 0), self.line(to.span.start), self.operand("~> ", to, 1)])
             }
