@@ -45,7 +45,7 @@ pub const ENGINES: [Choice; 10] = [
     Choice { name: "spin", help: "Spin: explicit-state model checking" },
     Choice { name: "nusmv", help: "NuSMV: symbolic model checking with BDDs" },
     Choice { name: "esbmc", help: "ESBMC: k-induction by SMT solving" },
-    Choice { name: "z3", help: "Z3 (Spacer): invariants of constrained Horn clauses" },
+    Choice { name: "z3", help: "Z3: inductive invariants for all sizes; Spacer for a single system" },
     Choice { name: "cbmc", help: "CBMC: k-induction by SAT solving" },
 ];
 

@@ -99,7 +99,7 @@ pub enum Rejection {
         reason: Box<Rejection>,
     },
     /// A rule produces a part of a recurrent set that no configuration covers.
-    #[error("not closed under rule {rule}: it produces a recurrent set that no configuration covers")]
+    #[error("the proof does not fit rule `{rule}`; the model may have changed")]
     RecurrentSetNotCovered {
         /// The rule's label.
         rule: String,
@@ -173,7 +173,7 @@ pub enum Fault {
         problem: String,
     },
     /// A rule produces a marking that no configuration covers.
-    #[error("not closed under rule {rule}: {}", describe(.predicate, .places, .error, .nearest.as_ref()))]
+    #[error("it does not fit rule `{rule}`; the model may have changed")]
     NotClosed {
         /// The rule's label.
         rule: String,
@@ -201,30 +201,4 @@ pub struct Nearest {
     pub configuration: usize,
     /// The positions in its `refuting` of the claims that do not follow; at least one.
     pub unfounded: Vec<usize>,
-}
-
-fn describe(predicate: &str, places: &[String], error: &ErrorState, nearest: Option<&Nearest>) -> String {
-    let mut shown = Vec::new();
-    if error.live {
-        shown.push("live".to_owned());
-    }
-    if error.unfinished {
-        shown.push("unfinished".to_owned());
-    }
-    let patterns = error.patterns.iter().enumerate().filter(|(_, occurred)| **occurred);
-    shown.extend(patterns.map(|(bit, _)| format!("pattern {bit}")));
-    shown.extend(error.counts.iter().enumerate().map(|(index, sum)| format!("count {index} = {sum}")));
-    let shown = if shown.is_empty() { String::new() } else { format!(" with {}", shown.join(", ")) };
-    let marking = format!("{predicate}({}){shown}", places.join(", "));
-    match nearest {
-        None => format!("no configuration for {marking}"),
-        Some(Nearest { configuration, unfounded }) => {
-            let claims: Vec<String> = unfounded.iter().map(|claim| format!("refuting[{claim}]")).collect();
-            format!(
-                "no configuration for {marking} has only valid claims: \
-                 configurations[{configuration}] has {}",
-                claims.join(", ")
-            )
-        }
-    }
 }

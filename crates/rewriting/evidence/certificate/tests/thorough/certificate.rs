@@ -308,13 +308,9 @@ fn rejections_give_their_reason() {
         (Edit::Header("formula"), "the certificate's formula is `deadlockx`, but it should be `deadlock`"),
         (
             Edit::RemoveConfiguration(1),
-            "the proof: not closed under rule Chain.1: no configuration for Chain(Node.idle, Node.busy) with unfinished",
+            "the proof: it does not fit rule `Chain.1`; the model may have changed",
         ),
-        (
-            Edit::RemovePart(4),
-            "the proof: not closed under rule Chain.2: no configuration for Chain(Node.idle, Node.idle) with \
-             unfinished has only valid claims: configurations[0] has refuting[0]",
-        ),
+        (Edit::RemovePart(4), "the proof: it does not fit rule `Chain.2`; the model may have changed"),
         (
             Edit::RemoveClaim(3, 0),
             "the proof: configurations[3] is an error at the root, and none of its sets refutes it",

@@ -4,7 +4,7 @@ use super::input::{Input, SyntaxError};
 use crate::codes;
 
 /// The syntax of each construct, after the words with which it starts here or in other languages.
-const CONSTRUCTS: [(&str, &str); 13] = [
+const CONSTRUCTS: [(&str, &str); 16] = [
     ("procedure macro", PROCEDURE),
     (
         "param parameter assume",
@@ -41,6 +41,9 @@ const CONSTRUCTS: [(&str, &str); 13] = [
          constrains the initial values",
     ),
     ("system", SHAPES),
+    ("ltl", "write a `live` item, or check LTL for selected sizes: `-p 'p = G F #busy >= 1' --size 3`"),
+    ("import include extends", "a model is a single file; select its variants with `const`"),
+    ("reachable", "declare `error NAME = …;`, whose counterexample reaches such a state"),
     (
         "chan",
         "declare a channel as `var wire: seq of Message = [];`, or use ports (docs/guides/from-spin.md)",

@@ -395,7 +395,7 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
     let synonym = match lower.as_str() {
         "process" | "type" | "agent" | "template" => Some("component"),
         "property" | "bad" | "assert" => Some("error"),
-        "liveness" | "ltl" | "eventually" => Some("live"),
+        "liveness" | "eventually" => Some("live"),
         "fairness" | "weak" | "strong" | "justice" | "compassion" => Some("fair"),
         "initial" | "start" => Some("init"),
         "location" | "locations" => Some("states"),
