@@ -26,6 +26,7 @@ mod files;
 mod fmt;
 mod folders;
 mod gallery;
+mod heading;
 mod host;
 mod instances;
 mod lsp;

@@ -23,6 +23,7 @@ use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
+use super::heading::Printed;
 use super::model::{Input, Subject};
 use super::options::{
     self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
@@ -209,7 +210,7 @@ impl Arguments {
             // `--trace` writes the first counterexample, which must not depend on where the output goes.
             keeps_order: !std::io::stdout().is_terminal() || self.presentation.json || trace_path.is_some(),
         };
-        let mut suggested = Vec::new();
+        let mut printed = Printed::new(&subject.model.summary());
         let mut defaults = defaults.iter();
         task.run(session, &mut |session, mut result, budget| {
             // An engine that declines a property has made no runs.
@@ -247,8 +248,8 @@ impl Arguments {
                 });
             }
             let explanation = self.explain(session, subject, &result, budget)?;
-            if !session.is_json() {
-                omit_repeated_command(&mut result, &mut suggested);
+            if !session.is_json() && !self.presentation.quiet {
+                printed.omit_from(Arc::make_mut(&mut result));
             }
             let style = session.style(self.full.full);
             let mut lines = text::result(&result, &style, &|command| input.format_command(command));
@@ -305,16 +306,6 @@ impl Arguments {
             return Ok(());
         };
         Ok(files::save(path, Mode::Replace, "the certificate to ", &text)?)
-    }
-}
-
-/// Drops the advice of a result if it is only a command that has been `suggested` for an earlier one.
-fn omit_repeated_command(result: &mut Arc<CheckResult>, suggested: &mut Vec<Vec<String>>) {
-    let [advice] = &result.advice[..] else { return };
-    if suggested.contains(&advice.command) {
-        Arc::make_mut(result).advice.clear();
-    } else if !advice.command.is_empty() {
-        suggested.push(advice.command.clone());
     }
 }
 

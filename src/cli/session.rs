@@ -20,6 +20,7 @@ use super::console::Console;
 use super::document::{Acceptance, Checked, Document, FileReport, InFile, Judgment};
 use super::error::Error;
 use super::exit::Exit;
+use super::heading::heading;
 use super::model::{Input, Subject};
 use super::options::{Denied, Presentation};
 use super::supervisor::{self, PROGRESS, lock, progress};
@@ -193,7 +194,7 @@ impl Session {
     /// Prints the line that introduces a model, unless `--quiet` is given.
     pub(super) fn header(&self, subject: &Subject) -> Result<(), Error> {
         let summary = subject.model.summary();
-        let title = paramcheck_text::printable::escape(&summary.title);
+        let title = paramcheck_text::printable::escape(&heading(&summary));
         let details = text::details(&summary.details, &self.style(false));
         if self.presentation.quiet {
             Ok(())

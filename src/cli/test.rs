@@ -256,22 +256,36 @@ impl Tester<'_> {
                 found: outcome.as_ref().map(ToString::to_string),
             };
             let hindrance = result.and_then(hindrance);
-            let suffix = hindrance.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
-            self.report(session, name, difference, &suffix)?;
-            match (self.is_update, hindrance) {
-                (false, _) => session.raise(Exit::Violated),
-                // The expectation may still be correct.
-                (true, Some(_)) => session.raise(Exit::Unknown),
-                (true, None) => {
-                    update::set(&mut self.document, case, property, outcome.as_ref().map(update::value))?;
-                    self.changes += 1;
-                }
+            if self.is_update && hindrance.is_none() {
+                update::set(&mut self.document, case, property, outcome.as_ref().map(update::value))?;
+                self.report_update(session, name, difference)?;
+                continue;
             }
+
+            let suffix = hindrance.map(|cause| format!(" ({cause})")).unwrap_or_default();
+            self.report(session, name, difference, &suffix)?;
+            // With `--update`, only a hindrance leads here, and the expectation may still be correct.
+            session.raise(if self.is_update { Exit::Unknown } else { Exit::Violated });
         }
         Ok(())
     }
 
-    /// Reports a difference for the model `name`, followed by the text `why`.
+    /// Reports a difference for the model `name` that `--update` has resolved.
+    fn report_update(&mut self, session: &Session, name: &str, entry: Difference) -> Result<(), Error> {
+        self.tally.differences += 1;
+        self.changes += 1;
+
+        let change = match (&entry.expected, &entry.found) {
+            (Some(before), Some(found)) => format!("changed from {before} to {found}"),
+            (None, Some(found)) => format!("added as {found}"),
+            (_, None) => "removed, since there is no such property".to_owned(),
+        };
+        let text = printable::escape(&format!("{}: {change}", entry.property));
+        session.add(|document| &mut document.differences, entry);
+        session.print(&format!("{name}: {text}\n"))
+    }
+
+    /// Reports a difference for the model `name`, followed by `suffix`.
     fn report(
         &mut self,
         session: &Session,

@@ -46,7 +46,7 @@ fn an_invariant_that_fails_in_a_large_instance_is_not_stated_in_general() {
         D13(x, z) <- <pass(x, z)> (N(x), N[busy](z));
         error three = #busy >= 3;";
     let (text, _) = why(&format!("{rules}\n{}", chain.join("\n")), &["three"]);
-    assert!(!text.contains("exactly one N") && text.contains("conclusion: each"), "{text}");
+    assert!(!text.contains("exactly one N") && text.contains("for all sizes. For example"), "{text}");
 }
 
 /// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is
@@ -78,7 +78,7 @@ fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
     for call in [&["crowd"][..], &["here"], &["two = #busy >= 2 & #s7 >= 4"]] {
         let output = of(call);
         assert!(output.contains("Node is in `busy`"), "{output}");
-        assert!(output.contains("conclusion: each error state"), "{output}");
+        assert!(output.contains("Node, each error state"), "{output}");
     }
     let folder = super::folder("why-large");
     let model = super::file(&folder, "clocks.rs", clocks());

@@ -157,7 +157,7 @@ pub fn verdict(verdict: Verdict, color: bool) -> String {
 pub fn claim(result: &CheckResult) -> String {
     let name = &result.property.name;
     let is_error = result.property.kind == Kind::Error;
-    let scope = scope(&relevant_scope(result));
+    let scope = claimed_scope(result);
     let is_comparison = result.property.kind == Kind::Equivalence;
     match &result.status {
         Status::Proved { .. } if is_comparison => format!("{name} holds: {}", result.property.formula),
@@ -183,21 +183,34 @@ fn claim_below_heading(result: &CheckResult) -> String {
     format!("{}: {}", parts.join(", "), unknown.text)
 }
 
-/// Returns the scope of a result, without the fairness that cannot affect a safety property.
+/// Formats the scope of a result as a phrase, without the parts that do not restrict its claim.
+pub fn claimed_scope(result: &CheckResult) -> String {
+    scope(&relevant_scope(result))
+}
+
+/// Returns the scope of a result, without the parts that do not restrict its claim.
 fn relevant_scope(result: &CheckResult) -> Scope {
     let mut scope = result.scope.clone();
     scope.settings.fairness.take_if(|_| !matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
+
+    // A counterexample within bounds is also one of the unbounded model.
+    if result.verdict() == Verdict::Violated {
+        scope.bounds.clear();
+    } else if scope.extent == Extent::AllSizes {
+        scope.bounds.retain(|bound| bound.max.is_some());
+    }
     scope
 }
 
 /// Formats a scope as a phrase, omitting default settings: `with n=3, under weak fairness`.
-pub fn scope(scope: &Scope) -> String {
+fn scope(scope: &Scope) -> String {
     let settings = &scope.settings;
     let extent = match &scope.extent {
         _ if !scope.bounds.is_empty() => Some(bounded_extent(scope)),
         Extent::AllSizes if settings.replicated.is_empty() => Some("for all sizes".to_owned()),
         Extent::AllSizes => Some(format!("for any number of {}", settings.replicated.iter().join(" and "))),
         Extent::Sizes { components, .. } => Some(format!("for all instances with {components}")),
+        Extent::Instance { components, .. } if components.is_empty() => Some("in this system".to_owned()),
         Extent::Instance { components, .. } => Some(format!("with {components}")),
         Extent::System => settings.parameters.is_empty().then(|| "in this system".to_owned()),
     };
@@ -269,11 +282,14 @@ pub fn symbolic(scope: &Scope) -> String {
     let clause = |lead: &str, text: String| if text.is_empty() { text } else { format!(" {lead} {text}") };
     match &scope.symbolic {
         None => String::new(),
-        Some(Symbolic::All { names, assumptions }) => {
+        Some(Symbolic::All { names, assumptions, .. }) => {
             clause("and all", names.join(", ")) + &clause("with", assumptions.join(" & "))
         }
         Some(Symbolic::Chosen { values }) => {
-            clause("and", values.iter().map(|(name, value)| format!("{name} = {value}")).join(", "))
+            let is_first =
+                matches!(&scope.extent, Extent::Instance { components, .. } if components.is_empty());
+            let values = values.iter().map(|(name, value)| format!("{name} = {value}")).join(", ");
+            clause(if is_first { "with" } else { "and" }, values)
         }
     }
 }

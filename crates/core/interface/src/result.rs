@@ -233,6 +233,9 @@ pub enum Symbolic {
         names: Vec<String>,
         /// The assumptions as written, such as `#Node > 3 * T`.
         assumptions: Vec<String>,
+        /// Whether the model itself states all of them. That affects only the wording.
+        #[serde(skip)]
+        is_stated: bool,
     },
     /// The values in a counterexample.
     Chosen {

@@ -33,11 +33,7 @@ use crate::{exports, pictures};
 impl Model for RewritingModel {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
-        let mut title =
-            self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
-        if self.selected.is_some() && self.protocol.has_value_sorts() {
-            title += &paramcheck_driver::text::symbolic(&self.scope());
-        }
+        let title = self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
 
         let statistics = Statistics::of(self.shown_system());
         let text = if self.trivial.is_some() {

@@ -42,14 +42,16 @@ impl RewritingModel {
     pub(crate) fn all_parameters(&self, limits: &[String]) -> Option<Symbolic> {
         if let Some(restriction) = &self.abstraction.restriction {
             assert!(self.protocol.parameters.texts.is_empty(), "an imported model has no `assume`");
-            return Some(Symbolic::All { names: Vec::new(), assumptions: vec![restriction.clone()] });
+            let assumptions = vec![restriction.clone()];
+            return Some(Symbolic::All { names: Vec::new(), assumptions, is_stated: false });
         }
 
         let names = self.free_parameters().map(|(_, name)| name).collect_vec();
         let assumptions = [&self.protocol.parameters.texts, limits].concat();
         let is_determined =
             names.is_empty() && matches!(self.selected, Some(Selected::One(_) | Selected::Alike(_)));
-        (!assumptions.is_empty() && !is_determined).then_some(Symbolic::All { names, assumptions })
+        let is_stated = limits.is_empty();
+        (!assumptions.is_empty() && !is_determined).then_some(Symbolic::All { names, assumptions, is_stated })
     }
 
     /// Describes the values of the free parameters in `state`, if there are any.

@@ -203,7 +203,7 @@ fn up_to_fault(model: &RewritingModel, proved: CheckResult, fault: &CheckResult)
 
     if let Some(trace) = fault.trace() {
         let lines = [
-            format!("reachable {}, {}", text::scope(&fault.scope), text::length(trace)),
+            format!("reachable {}, {}", text::claimed_scope(fault), text::length(trace)),
             text::end(&trace.end),
         ];
         result.details.push(Detail::new("fault", [&lines[..], &fault.remarks].concat().join("\n")));

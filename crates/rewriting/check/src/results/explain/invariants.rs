@@ -155,8 +155,8 @@ fn unused_kinds(kinds: &[InvariantKind], families: &[ShownSet]) -> Option<String
     })
 }
 
-/// The consequence of the invariants for the error. It is known only for the example instance, so
-/// the claim about all sizes is attributed to the certificate.
+/// The claim about all sizes, which rests on the certificate, and the consequence of the invariants for the error, which
+/// is known only for the example instance.
 fn conclusion(size: &str, explained: &Explained, proof: &SetProof<'_>) -> String {
     let mut causes = match explained.sets.len() {
         0 | 1 => "violates invariant 1".to_owned(),
@@ -169,10 +169,9 @@ fn conclusion(size: &str, explained: &Explained, proof: &SetProof<'_>) -> String
         causes += &format!(", or contradicts the proof of `{}`", lemma.property);
     }
 
-    let instance = format!("an instance with {size}");
-    let finding = match explained.is_sufficient {
-        true => format!("each error state of {instance} {causes}"),
-        false => format!("this argument misses some error states of {instance}"),
-    };
-    format!("conclusion: {finding}; the certificate excludes the error for all sizes")
+    let claim = "conclusion: the certificate excludes the error for all sizes";
+    match explained.is_sufficient {
+        true => format!("{claim}. For example, with {size}, each error state {causes}"),
+        false => format!("{claim}, but this argument misses some error states with {size}"),
+    }
 }

@@ -420,7 +420,11 @@ fn a_proof_without_bounds_does_not_limit_a_parameter() {
     assert_eq!(result.verdict(), Proved);
     assert_eq!(result.scope.bounds[0].max, None);
 
-    let allowed = Symbolic::All { names: vec!["W".to_owned()], assumptions: vec!["W >= 1".to_owned()] };
+    let allowed = Symbolic::All {
+        names: vec!["W".to_owned()],
+        assumptions: vec!["W >= 1".to_owned()],
+        is_stated: true,
+    };
     assert_eq!(result.scope.symbolic, Some(allowed));
 }
 
