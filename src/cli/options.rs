@@ -319,22 +319,19 @@ pub(super) struct SearchOptions {
     #[arg(long, value_name = "N", value_parser = parse_count, help_heading = LIMITS)]
     #[arg(allow_negative_numbers = true)]
     max_states: Option<usize>,
-    /// Use at most N threads (default: one per processor). Verdicts do not depend on it
-    #[arg(long, value_name = "N", value_parser = values::parse_threads, help_heading = LIMITS)]
-    #[arg(allow_negative_numbers = true)]
-    threads: Option<usize>,
+    #[command(flatten)]
+    threads: Threads,
 }
 
 impl SearchOptions {
     /// Returns the options for a search that starts now, with the memory that is currently available.
     pub(super) fn options<'a>(&'a self, engines: Option<&'a EngineOptions>) -> Options<'a> {
-        let processors = || std::thread::available_parallelism().map_or(1, usize::from);
         // An engine in a child process gets the full limit, regardless of the memory that this process uses.
         let names_engine = engines.is_some_and(|engines| !engines.engine.is_empty());
         Options {
             max_states: self.max_states,
             max_steps: self.max_steps,
-            threads: self.threads.unwrap_or_else(processors),
+            threads: self.threads.count(),
             memory: if names_engine { supervisor::memory_limit() } else { supervisor::memory_left() },
             invariants: engines.and_then(|engines| engines.invariants.as_deref()),
             skip: engines.and_then(|engines| engines.skip.as_deref()),
@@ -342,6 +339,22 @@ impl SearchOptions {
 
             ..default_options()
         }
+    }
+}
+
+/// `--threads`.
+#[derive(Args)]
+pub(super) struct Threads {
+    /// Use at most N threads (default: one per processor). Verdicts do not depend on it
+    #[arg(long, value_name = "N", value_parser = values::parse_threads, help_heading = LIMITS)]
+    #[arg(allow_negative_numbers = true)]
+    threads: Option<usize>,
+}
+
+impl Threads {
+    /// Returns the maximum number of threads for a search.
+    pub(super) fn count(&self) -> usize {
+        self.threads.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from))
     }
 }
 

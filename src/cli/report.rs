@@ -22,7 +22,7 @@ use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
 use super::model::is_assignment;
-use super::options::{Limits, OUTPUT, SettingOptions};
+use super::options::{Limits, OUTPUT, SettingOptions, Threads};
 use super::outputs::Format;
 use super::session::Session;
 use super::supervisor::{self, lock};
@@ -53,6 +53,8 @@ struct Arguments {
     output: Option<PathBuf>,
     #[command(flatten)]
     limits: Limits,
+    #[command(flatten)]
+    threads: Threads,
 }
 
 /// A model to report on.
@@ -89,7 +91,7 @@ impl Arguments {
         let count = plural(entries.len(), "model");
         HTML.check_option("--output", output, session.languages)?;
 
-        let models = check(session, entries, verdicts)?;
+        let models = check(session, entries, self.threads.count(), verdicts)?;
         let text = html::render(&Report::new(title, models)).map_err(Bug::new)?;
 
         let Some(path) = output else { return session.print(&text) };
@@ -141,7 +143,12 @@ impl Arguments {
 }
 
 /// Checks the models and reports their diagnostics. The models share the remaining time.
-fn check(session: &mut Session, entries: Vec<Entry>, verdicts: &Verdicts) -> Result<Vec<Reported>, Error> {
+fn check(
+    session: &mut Session,
+    entries: Vec<Entry>,
+    threads: usize,
+    verdicts: &Verdicts,
+) -> Result<Vec<Reported>, Error> {
     let count = entries.len();
     let mut models = Vec::new();
     for Entry { file, example } in entries {
@@ -152,7 +159,8 @@ fn check(session: &mut Session, entries: Vec<Entry>, verdicts: &Verdicts) -> Res
             let budget = paramcheck_driver::share(budget, count - models.len());
             let time =
                 budget.deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(Instant::now()));
-            Reported::new(session.languages, example, time, &budget, &|event| verdicts.observe(&file, event))
+            let observe = |event: &StreamEvent| verdicts.observe(&file, event);
+            Reported::new(session.languages, example, time, threads, &budget, &observe)
         });
         if supervisor::is_interrupted() {
             return Err(Stop::Interrupted.into());

@@ -34,7 +34,7 @@ use super::command::{Command, Run};
 use super::document::{Checked, Difference};
 use super::error::Error;
 use super::exit::Exit;
-use super::options::{Limits, Presentation};
+use super::options::{Limits, Presentation, Threads};
 use super::outputs::Format;
 use super::session::Session;
 use super::{Languages, files, folders, supervisor};
@@ -57,6 +57,8 @@ struct Arguments {
     junit: Option<PathBuf>,
     #[command(flatten)]
     limits: Limits,
+    #[command(flatten)]
+    threads: Threads,
     #[command(flatten)]
     presentation: Presentation,
 }
@@ -135,6 +137,7 @@ impl Tally {
 /// The state of testing one folder.
 struct Tester<'a> {
     is_update: bool,
+    threads: usize,
     tally: &'a mut Tally,
     /// The folder's `expected.toml`.
     source: &'a SourceFile,
@@ -163,7 +166,8 @@ impl Arguments {
             .retain(|name| !expectations.defaults.is_partial && cases.iter().all(|case| case.file != *name));
         cases.extend(unlisted.iter().map(|name| Case::new(name, &expectations.defaults)));
         let document = source.text.parse().map_err(Bug::new)?;
-        let mut tester = Tester { is_update: self.update, tally, source, document, changes: 0 };
+        let threads = self.threads.count();
+        let mut tester = Tester { is_update: self.update, threads, tally, source, document, changes: 0 };
         for case in cases.iter().take_while(|_| !supervisor::is_interrupted()) {
             let result = tester.test(session, &folder.join(&case.file), case);
             result.is_err().then(|| {
@@ -193,9 +197,9 @@ impl Tester<'_> {
         session.describe(|file| file.parameters = case.configuration.settings.parameters.clone());
         let model = Arc::new(files::read(path, files::MODEL_BYTES)?);
         session.source = Some(Arc::clone(&model));
-        let Findings { diagnostics, results, facts } = session.search(|session, budget| {
-            run(session.languages, case, Arc::clone(&model), default_options(), budget)
-        })?;
+        let options = Options { threads: self.threads, ..default_options() };
+        let Findings { diagnostics, results, facts } = session
+            .search(|session, budget| run(session.languages, case, Arc::clone(&model), options, budget))?;
         let is_unexpected = case.configuration.facts.get(DIAGNOSTICS) != facts.get(DIAGNOSTICS);
         if is_unexpected {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&model)));
@@ -386,7 +390,6 @@ fn check(
         max_states: configuration.max_states,
         // The value may come from the defaults for all models, so ignore it for languages without invariants.
         invariants: configuration.invariants.as_deref().filter(|_| !info.invariants.is_empty()),
-        threads: std::thread::available_parallelism().map_or(1, usize::from),
         memory: supervisor::memory_left(),
         ..options
     };

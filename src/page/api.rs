@@ -85,6 +85,6 @@ pub fn line(response: &impl Serialize) -> String {
 
 fn report(languages: Languages<'_>, request: ModelRequest, budget: &Budget) -> Result<ReportFile, Failure> {
     let name = request.model.name.clone();
-    let reported = Reported::new(languages, Example::of(request.model), Duration::MAX, budget, &|_| ())?;
+    let reported = Reported::new(languages, Example::of(request.model), Duration::MAX, 1, budget, &|_| ())?;
     Ok(ReportFile { html: html::render(&Report::new(name, vec![reported])).map_err(Bug::new)? })
 }

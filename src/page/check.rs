@@ -253,8 +253,17 @@ pub fn check(
             emit(event);
         };
         let run = |model: &dyn Model| {
-            CheckJob { subject, model, with_evidence, order: Order::FastestFirst, time, budget, emit }
-                .run(&properties, budget)
+            CheckJob {
+                subject,
+                model,
+                with_evidence,
+                order: Order::FastestFirst,
+                time,
+                threads: 1,
+                budget,
+                emit,
+            }
+            .run(&properties, budget)
         };
         match request.selection()? {
             Some(selection) => subject.with_system(&selection, budget, run)?,
@@ -274,6 +283,8 @@ pub(super) struct CheckJob<'a> {
     pub order: Order,
     /// The time limit per property, and for each piece of evidence.
     pub time: Duration,
+    /// The maximum number of threads of a search.
+    pub threads: usize,
     pub budget: &'a Budget,
     pub emit: &'a (dyn Fn(StreamEvent) + Sync),
 }
@@ -333,6 +344,7 @@ impl CheckJob<'_> {
         };
         let has_advice = plan.with_advice && model.family().is_some();
         let mut options = default_options();
+        options.threads = self.threads;
         options.shows_interim = self.order == Order::FastestFirst;
         driver::check(model, properties, &plan, &options, &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),

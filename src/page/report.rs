@@ -81,7 +81,7 @@ impl Report {
 }
 
 impl Reported {
-    /// Checks a model, allowing `time` per property, and calls `observe` on each event. For a model with
+    /// Checks a model, allowing `time` and `threads` per property, and calls `observe` on each event. For a model with
     /// errors, the report has only diagnostics.
     ///
     /// # Errors
@@ -90,6 +90,7 @@ impl Reported {
         languages: Languages<'_>,
         example: Example,
         time: Duration,
+        threads: usize,
         budget: &Budget,
         observe: &(dyn Fn(&StreamEvent) + Sync),
     ) -> Result<Self, Failure> {
@@ -110,6 +111,7 @@ impl Reported {
             with_evidence: true,
             order: paramcheck_driver::Order::Declared,
             time,
+            threads,
             budget,
             emit,
         };

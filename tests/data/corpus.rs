@@ -92,6 +92,8 @@ pub(super) fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings)
 pub(super) fn run(entry: &Entry) -> Findings {
     let options =
         if corpus::needs_z3(&entry.case) { paramcheck::default_options() } else { Default::default() };
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let options = paramcheck_interface::Options { threads, ..options };
     let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), options, &Budget::unlimited());
     findings.unwrap_or_else(|failure| panic!("{}: {failure}", entry.name()))
 }

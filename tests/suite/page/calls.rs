@@ -132,7 +132,7 @@ fn the_crosscheck_agrees_in_every_language() {
 fn a_report_has_larger_proofs_and_a_crosscheck() {
     let ring = Example::of(example("ring.rs"));
     let time = std::time::Duration::MAX;
-    let reported = Reported::new(ALL, ring, time, &Budget::unlimited(), &|_| ()).unwrap();
+    let reported = Reported::new(ALL, ring, time, 1, &Budget::unlimited(), &|_| ()).unwrap();
     assert!(reported.crosscheck.is_some());
     assert!(reported.results.iter().all(|result| result.larger.last().unwrap().size == Some(12)));
     assert_valid("Report", &json!(Report::new("Ring".to_owned(), vec![reported])));
