@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
@@ -27,6 +27,9 @@ const MAX_RULES: usize = 200;
 
 /// The maximum number of additions in [`derivations`].
 const MAX_WORK: usize = 2_000_000;
+
+/// The maximum number of nodes of a tree that is built to count its components.
+const MAX_NODES: usize = 100_000;
 
 /// The number of instances near a wanted size that are tested against the assumptions.
 const MAX_NEAR: usize = 100;
@@ -162,6 +165,11 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
         added[position] = bounded.kind.count(bounded.bound(least[position])) - fewest[position];
     }
 
+    let mut required = Vec::new();
+    for (count, added, fewest) in izip!(&least, &added, &fewest) {
+        required.push(if *count > fewest + added { count - added } else { 0 });
+    }
+
     let base = least.iter().map(|count| usual.max(*count)).collect_vec();
     let largest = base.iter().map(|count| count + 1).collect_vec();
     let mut wanted = vec![least, base.clone()];
@@ -173,8 +181,15 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
     wanted.push(largest.clone());
 
     let limits = largest.iter().zip_eq(&added).map(|(count, added)| count - added).collect_vec();
+    let mut derived = derivations(system, |counts| is_within(&counts, &limits).then_some(counts));
+
+    // The rules may create more components of other types along with the required ones.
+    if !derived.keys().any(|counts| is_within(&required, counts)) {
+        derived.extend(with_at_least(system, &required));
+    }
+
     let mut existing = BTreeMap::new();
-    for (counts, derivation) in derivations(system, |counts| is_within(counts, &limits)) {
+    for (counts, derivation) in derived {
         let counts = counts.iter().zip_eq(&added).map(|(count, added)| count + added).collect_vec();
         existing.insert(counts, derivation);
     }
@@ -197,6 +212,22 @@ pub(crate) fn least_instance(protocol: &Protocol) -> Option<RewritingTree> {
     Some(protocol.architecture.with_initial_values(telling_instances(protocol, 0).first()?))
 }
 
+/// Returns a small instance with at least the `required` numbers of components, and its sizes.
+fn with_at_least(system: &System, required: &[usize]) -> Option<(Counts, Rc<Derivation>)> {
+    let saturated = |counts: Counts| {
+        Some(counts.into_iter().zip_eq(required).map(|(count, required)| count.min(*required)).collect())
+    };
+    let derivation = derivations(system, saturated).remove(required)?;
+    if derivation.size > MAX_NODES {
+        return None;
+    }
+
+    let mut tree = RewritingTree::new(Vec::new());
+    derivation.append_to(system, &mut tree);
+    let counts = created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]));
+    (counts.iter().sum::<usize>() <= max_total(system)).then_some((counts, derivation))
+}
+
 /// Returns the numbers of missing and of surplus components.
 fn distance(counts: &[usize], wanted: &[usize]) -> [usize; 2] {
     let pairs = counts.iter().zip(wanted);
@@ -206,7 +237,9 @@ fn distance(counts: &[usize], wanted: &[usize]) -> [usize; 2] {
 
 /// Returns the most balanced sizes of an instance that has at most `total` components and satisfies the assumptions.
 pub fn balanced_counts(protocol: &Protocol, total: usize) -> Option<Counts> {
-    let existing = derivations(&protocol.architecture, |counts| counts.iter().sum::<usize>() <= total);
+    let existing = derivations(&protocol.architecture, |counts| {
+        (counts.iter().sum::<usize>() <= total).then_some(counts)
+    });
     let ranked =
         existing.into_keys().sorted_by_cached_key(|counts| counts.iter().copied().sorted().collect_vec());
     ranked.rev().take(MAX_NEAR).find(|counts| is_admitted(protocol, counts))
@@ -216,9 +249,16 @@ pub fn balanced_counts(protocol: &Protocol, total: usize) -> Option<Counts> {
 struct Derivation {
     rule: RuleId,
     children: Vec<Rc<Derivation>>,
+    /// The number of nodes without sharing.
+    size: usize,
 }
 
 impl Derivation {
+    fn new(rule: RuleId, children: Vec<Rc<Derivation>>) -> Self {
+        let size = children.iter().map(|child| child.size).fold(1, usize::saturating_add);
+        Derivation { rule, children, size }
+    }
+
     /// Appends the nodes in preorder. Each component starts in its first initial state.
     fn append_to(&self, system: &System, tree: &mut RewritingTree) {
         let position = tree.nodes.len();
@@ -233,9 +273,12 @@ impl Derivation {
     }
 }
 
-/// Returns one instance for each combination of sizes that `fits`, as a least fixpoint over the rules. Some are missing
-/// if that takes too much work.
-fn derivations(system: &System, fits: impl Fn(&[usize]) -> bool) -> BTreeMap<Counts, Rc<Derivation>> {
+/// Returns one instance for each class of sizes, as a least fixpoint over the rules. Some are missing if that takes too
+/// much work. `class` returns the sizes that stand for the given ones, or `None` if these are too large.
+fn derivations(
+    system: &System,
+    class: impl Fn(Counts) -> Option<Counts>,
+) -> BTreeMap<Counts, Rc<Derivation>> {
     let mut tables = vec![BTreeMap::<Counts, Rc<Derivation>>::new(); system.predicates.len()];
     let mut work = 0;
     let mut is_changed = true;
@@ -252,7 +295,7 @@ fn derivations(system: &System, fits: impl Fn(&[usize]) -> bool) -> BTreeMap<Cou
                     std::mem::take(&mut sums).iter().cartesian_product(below)
                 {
                     let sum = left.iter().zip(right).map(|(left, right)| left + right).collect_vec();
-                    if fits(&sum) {
+                    if let Some(sum) = class(sum) {
                         sums.entry(sum).or_insert_with(|| children.iter().chain([child]).cloned().collect());
                     }
                 }
@@ -260,8 +303,10 @@ fn derivations(system: &System, fits: impl Fn(&[usize]) -> bool) -> BTreeMap<Cou
 
             let table = &mut tables[rule.head.index()];
             for (counts, children) in sums {
-                if fits(&counts) && !table.contains_key(&counts) {
-                    table.insert(counts, Rc::new(Derivation { rule: id, children }));
+                if let Some(counts) = class(counts)
+                    && !table.contains_key(&counts)
+                {
+                    table.insert(counts, Rc::new(Derivation::new(id, children)));
                     is_changed = true;
                 }
             }
@@ -303,6 +348,14 @@ mod tests {
         assert_eq!(telling_sizes(late), [[8, 1], [8, 2], [9, 2], [8, 3], [9, 3]]);
         assert_eq!(balanced_counts(&protocol(late), 10), Some(vec![8, 2]));
         assert_eq!(telling_sizes("system many A, many B; assume #A == #B;"), [[1, 1], [2, 2], [3, 3]]);
+    }
+
+    #[test]
+    fn the_required_components_may_come_with_others() {
+        let pairs = "S() <- new x, y, z . (A(x), B(y), B(z), S()) | new x . (A(x)); assume #A >= 20;";
+        assert_eq!(telling_sizes(pairs), [[20, 38]]);
+        let tree = "S() <- new x . (A(x), S(), S()) | new x . (B(x)); assume #A >= 20;";
+        assert_eq!(telling_sizes(tree), [[20, 21]]);
     }
 
     #[test]
