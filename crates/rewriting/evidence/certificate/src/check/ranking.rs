@@ -92,11 +92,6 @@ pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
     let Some(written) = written.filter(|_| diagnostics.is_empty()) else { return invalid() };
     let Ok((lowered, _)) = lower_safety(&monitor.protocol, &written) else { return invalid() };
 
-    // If all names are confined, every instance that a state fits has all members of the set, and no others.
-    if lowered.has_free_witness {
-        return reject(format!("`{}` may depend on infinitely many values", set.condition));
-    }
-
     let mut names = Vec::new();
     let mut body = &lowered.error;
     for _ in &set.names {
@@ -104,6 +99,12 @@ pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
         names.push(name.clone());
         body = inner;
     }
+
+    // Every large instance must have all members of the set, and no others.
+    if lowered.ideal.is_some_and(|ideal| !monitor.protocol.is_finite_set(&ideal, set.names.len())) {
+        return reject(format!("`{}` may depend on infinitely many values", set.condition));
+    }
+
     let condition = Condition::new(&monitor.protocol, &names, body)?;
     let has_waiters =
         names.get(..monitor.waiters().len()).is_some_and(|first| have_same_types(first, monitor.waiters()));

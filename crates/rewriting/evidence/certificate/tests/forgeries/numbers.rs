@@ -1,5 +1,6 @@
 //! Forged arguments by rankings about models with unbounded types. Most are valid in every instance with bounds.
 
+use paramcheck_rewriting_certificate::check::ranking::read_set;
 use paramcheck_rewriting_certificate::data::ranking::Measure::{Complement, Members};
 use paramcheck_rewriting_certificate::data::ranking::{Assumed, EventualClaim, Measure};
 use paramcheck_rewriting_translation::monitor::Monitor;
@@ -8,6 +9,9 @@ use crate::assert_rejected;
 use crate::rankings::{argue, disabled, goal, lemma, model, set, stops_by_first};
 
 const TICK: &str = "var n: nat = 0; action tick() { n += 1; }";
+
+/// The numbers of a timer, whose clock is `n`.
+const TIMER: &str = "param LIMIT; var n, age: nat = 0; var since: nat = any; init age <= LIMIT;";
 
 /// Checks the argument that the only action stops, because it changes a monotone set.
 fn terminates(items: &str, names: &[&str], condition: &str, measure: Measure) -> Result<(), String> {
@@ -64,6 +68,50 @@ fn a_set_of_values_must_be_finite() {
     ] {
         assert_rejected(terminates(items, names, condition, Members), "infinitely many values");
     }
+}
+
+#[test]
+fn a_number_that_an_inequality_limits_gives_a_finite_set() {
+    let protocol = model(TIMER);
+    let monitor = Monitor::all(&protocol, goal(&protocol)).unwrap().remove(0);
+    for (names, condition) in [
+        (&["k in nat"][..], "k < LIMIT"),
+        (&["k in nat"], "n <= k & k - since < LIMIT"),
+        (&["k in nat"], "!(k - since >= LIMIT)"),
+        (&["k in nat"], "since + 2 >= k"),
+        (&["k in nat"], "since - k >= n * n"),
+        (&["k in nat", "j in nat"], "j <= k + 1 & k < LIMIT"),
+        (&["k in nat", "p in P"], "k <= (if p.a then n + 1 else since)"),
+    ] {
+        assert!(read_set(&monitor, &set(names, condition)).is_ok(), "{condition}");
+    }
+}
+
+#[test]
+fn a_set_that_only_seems_to_be_limited_is_rejected() {
+    let items = format!("{TIMER} action tick() {{ n += 1; }}");
+    for (names, condition) in [
+        (&["k in nat"][..], "n <= k & since - k <= LIMIT"),
+        (&["k in nat"], "n <= k & k - k <= LIMIT"),
+        (&["k in nat"], "n <= k & k <= k + LIMIT"),
+        (&["k in nat"], "n <= k & 0 * k <= LIMIT"),
+        (&["k in nat"], "n <= k & k % 5 < 5"),
+        (&["k in nat"], "k + 1 <= since | n <= k"),
+        (&["k in nat", "j in nat"], "n <= k & k <= j + 1 & j <= k + 1"),
+        (&["k in nat"], "n <= k & k != LIMIT"),
+        (&["k in nat"], "n <= k & k >= LIMIT"),
+        (&["k in nat"], "n <= k & !(k < LIMIT)"),
+        (&["k in nat"], "k <= LIMIT & exists j in nat: n < j"),
+        (&["k in nat", "j in nat"], "k <= LIMIT & n <= j"),
+    ] {
+        assert_rejected(terminates(&items, names, condition, Members), "infinitely many values");
+    }
+}
+
+#[test]
+fn an_upper_limit_leaves_infinitely_many_integers() {
+    let items = "var i: int = 0; action fall() { i -= 1; }";
+    assert_rejected(terminates(items, &["k in int"], "k <= i", Members), "not a condition");
 }
 
 #[test]

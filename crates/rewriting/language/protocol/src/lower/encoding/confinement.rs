@@ -3,8 +3,9 @@
 //! An instance has only some values of such a type. A name is *confined* if the other values make no difference, as in
 //! `forall i < #log: …` or `exists m in net: …`. Any other name must be a witness of the violation of a safety property,
 //! because an instance with all the witnesses exists. Without this rule, "there is a greatest number" would be proved.
-//! `beyond` decides whether a name is confined.
+//! `beyond` decides whether a name is confined. The names of a set in a ranking may also be *limited* by an inequality.
 
+use paramcheck_base::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
@@ -13,7 +14,7 @@ use crate::codes;
 use crate::lower::declarations::types::unbounded_range;
 use crate::lower::values::expression::Lowering;
 use crate::lower::values::sequences::POSITION;
-use crate::model::{Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement};
+use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement};
 
 /// Checks the names that an ideal expression binds. If `violating` is given, the expression violates a safety property
 /// whenever it is evaluated and has that value.
@@ -81,6 +82,67 @@ pub(in crate::lower) fn confines(protocol: &Protocol, condition: &Expr, name: &L
 fn is_false_beyond(protocol: &Protocol, condition: &Expr, name: &Local, others: &[LocalId]) -> bool {
     // The analysis does not cover the integers below the bound.
     !protocol.is_signed(&name.ty) && Beyond::new(protocol, name.id, others).is_always(condition, 0)
+}
+
+impl Protocol {
+    /// Whether finitely many values of the first `count` names satisfy the `ideal` condition `exists …: body` in each state,
+    /// and every instance that has them agrees with the model on `body`. See rule 2 in `docs/internals/rankings.md`.
+    pub fn is_finite_set(&self, ideal: &Expr, count: usize) -> bool {
+        let mut binders = Vec::new();
+        let mut body = ideal;
+        for _ in 0..count {
+            let ExprKind::Quantified(Quantifier::Exists, name, inner) = &body.kind else { return false };
+            if self.is_value_sort(&name.ty) {
+                binders.push((name, &**inner));
+            }
+            body = inner;
+        }
+
+        // Each name has finitely many values for each choice of the earlier ones.
+        for (position, &(name, scope)) in binders.iter().enumerate() {
+            let later: Vec<_> = binders[position + 1..].iter().map(|(later, _)| later.id).collect();
+            let limits = |conjunct: &Expr| !conjunct.uses(&later) && is_upper_bound(conjunct, name.id, true);
+            let is_limited = self.natural(&name.ty).is_some() && body.conjuncts().into_iter().any(limits);
+            if !is_limited && !confines(self, scope, name) {
+                return false;
+            }
+        }
+        check(self, body, None).is_ok()
+    }
+}
+
+/// Whether `condition` is an inequality that has this `truth` for no large value of `name`.
+fn is_upper_bound(condition: &Expr, name: LocalId, truth: bool) -> bool {
+    match &condition.kind {
+        ExprKind::Not(inner) => is_upper_bound(inner, name, !truth),
+        ExprKind::Compare(Comparison::Less | Comparison::AtMost, sides) => {
+            slope(sides, true, name) == Some(truth)
+        }
+        ExprKind::Compare(Comparison::Greater | Comparison::AtLeast, sides) => {
+            slope(sides, true, name) == Some(!truth)
+        }
+        _ => false,
+    }
+}
+
+/// Whether the sum or the difference of two `operands` rises with `name`. Returns `None` unless `name` occurs exactly once,
+/// below nothing but `+` and `-`.
+fn slope(operands: &[Expr; 2], is_difference: bool, name: LocalId) -> Option<bool> {
+    match operands.each_ref().map(|operand| operand.uses(&[name])) {
+        [true, false] => rises(&operands[0], name),
+        [false, true] => Some(rises(&operands[1], name)? != is_difference),
+        _ => None,
+    }
+}
+
+/// Like [`slope`], for one number.
+fn rises(number: &Expr, name: LocalId) -> Option<bool> {
+    match &number.kind {
+        ExprKind::Value(inner) => rises(inner, name),
+        ExprKind::Arithmetic(Arithmetic::Add, operands) => slope(operands, false, name),
+        ExprKind::Arithmetic(Arithmetic::Subtract, operands) => slope(operands, true, name),
+        _ => number.is_local(name).then_some(true),
+    }
 }
 
 /// Returns the error for a name that is not confined. `what` binds it.
