@@ -116,6 +116,12 @@ impl<'a> Printer<'a> {
             }
             ExprKind::Related(relation, arguments) => self.relation(*relation, arguments)?,
             ExprKind::Compare(comparison, sides) => self.comparison(*comparison, &sides[..])?,
+            // Lowering changes the type of a number in this way.
+            ExprKind::Arithmetic(Arithmetic::Add, sides)
+                if matches!(sides[0].kind, ExprKind::Constant(0)) =>
+            {
+                self.form(&sides[1], needed)?
+            }
             ExprKind::Arithmetic(operator, sides) => self.arithmetic(*operator, sides)?,
 
             ExprKind::Not(operand) => self.negation(operand)?,
@@ -147,6 +153,9 @@ impl<'a> Printer<'a> {
             ExprKind::Quantified(Quantifier::Exists, ..) => {
                 Binder.of(format!("exists {}", self.binding(expression)?))
             }
+            ExprKind::Sum(..) if let Some(number) = self.counted_number(expression) => {
+                self.form(number, needed)?
+            }
             ExprKind::Sum(..) => {
                 let function = if expression.is_count() { "count" } else { "sum" };
                 Atom.of(format!("{function}({})", self.binding(expression)?))
@@ -177,6 +186,14 @@ impl<'a> Printer<'a> {
     /// Whether an expression encodes `<` on natural numbers.
     fn is_less(&self, expression: &Expr) -> bool {
         matches!(&expression.kind, ExprKind::Related(Relation::Tree(TreeRelation::Left), sides) if self.is_number(&sides[0]))
+    }
+
+    /// Returns the natural number that an expression encodes as the count of the smaller ones.
+    fn counted_number<'e>(&self, expression: &'e Expr) -> Option<&'e Expr> {
+        let ExprKind::Sum(local, body) = &expression.kind else { return None };
+        let ExprKind::Related(_, sides) = &body.kind else { return None };
+        let is_count = self.is_less(body) && sides[0].is_local(local.id) && !sides[1].uses(&[local.id]);
+        is_count.then(|| &sides[1])
     }
 
     /// Whether lowering has added an `if` only for the runtime error that it has unless its test holds.
