@@ -47,6 +47,8 @@ pub struct Options<'a> {
     pub uses_all_time: bool,
     /// Whether the user has named the properties, rather than taken the default ones. Some notes are only for that case.
     pub has_named_properties: bool,
+    /// Whether the user has left the choice of engines to the default strategy, so that any method may decide a property.
+    pub is_engine_free: bool,
     /// Whether the caller shows interim results, so that they are worth some work. Verdicts do not depend on it.
     pub shows_interim: bool,
     /// The state-space reduction, one of [`Info::reductions`](crate::Info::reductions); by default the engine
@@ -81,6 +83,7 @@ impl Default for Options<'_> {
             skip: None,
             uses_all_time: false,
             has_named_properties: false,
+            is_engine_free: false,
             shows_interim: false,
             reduction: None,
             cluster: None,

@@ -330,6 +330,9 @@ impl Checker for Concluder<'_> {
         let mut decided = Vec::new();
         for (&id, result) in properties.iter().zip(results) {
             decided.push(match result {
+                Ok(provisional) if model.selected.is_some() && provisional.has_proof() => {
+                    Ok(default_bounds::or_proved(self, id, call.finish(id, provisional)?, budget)?)
+                }
                 Ok(provisional) => {
                     Ok(default_bounds::or_searched(self, id, call.finish(id, provisional)?, budget)?)
                 }

@@ -1,9 +1,11 @@
 //! Searches with bounds that the user has not chosen. They prove something only if the bounds make no difference.
 
+use std::sync::OnceLock;
+
 use paramcheck_base::limits::{Budget, Instant, Progress};
 use paramcheck_interface::{
-    Advice, Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Options, Property, PropertyId,
-    Reason, Selection, Status, Unknown, Verdict,
+    Advice, Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Model, Options, Property,
+    PropertyId, Reason, Selection, Status, Unknown, Verdict,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::system::System;
@@ -11,6 +13,7 @@ use paramcheck_rewriting_strategy::instances::sizes::largest_size;
 use paramcheck_rewriting_unfolding::term::WITH;
 
 use super::conclusion::Concluder;
+use crate::engines::DIRECT;
 use crate::model::RewritingModel;
 
 /// The name of the error condition that the bounds may hide a step. No property can have it.
@@ -117,4 +120,47 @@ pub(crate) fn or_searched(
         Verdict::Violated => {}
     }
     Ok(CheckResult { elapsed: result.elapsed + searched.elapsed, ..searched })
+}
+
+/// Replaces the `result` that a liveness property holds only within the bounds by a proof for all sizes, if there is one.
+pub(crate) fn or_proved(
+    checker: &Concluder<'_>,
+    id: PropertyId,
+    mut result: CheckResult,
+    budget: &Budget,
+) -> Result<CheckResult, Failure> {
+    let Concluder { model, options, .. } = *checker;
+    let is_bounded =
+        matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Bounded);
+    let is_liveness = matches!(model.get(id)?.1, Goal::Temporal(temporal) if temporal.goal().is_some());
+    if !(options.is_engine_free && is_bounded && is_liveness) {
+        return Ok(result);
+    }
+
+    // A counterexample of another size is neither searched for, nor recorded as a violation.
+    let detached = Budget { progress: Progress::default(), ..budget.clone() };
+    let family =
+        RewritingModel { selected: None, has_default_bound: false, scope: OnceLock::new(), ..model.clone() };
+    let skip = Some("search,bounds,probe");
+    let options = Options {
+        skip,
+        seed: options.seed,
+        memory: options.memory,
+        host: options.host,
+        ..Options::default()
+    };
+    let general = match family.checker(DIRECT, &options)?.decide(&[id], &detached) {
+        Ok(mut results) => results.remove(0)?,
+        Err(Failure::Input(_) | Failure::Stopped(_)) => return Ok(result),
+        Err(failure) => return Err(failure),
+    };
+
+    let elapsed = result.elapsed + general.elapsed;
+    if general.verdict() == Verdict::Proved {
+        return Ok(CheckResult { elapsed, ..general });
+    }
+    for advice in &mut result.advice {
+        advice.text = "no proof for all sizes was found either; to see why:".to_owned();
+    }
+    Ok(CheckResult { elapsed, ..result })
 }
