@@ -1,5 +1,6 @@
 //! Proposes the sets of an argument. Any set is sound, so these are only heuristics.
 
+pub(crate) mod deadlines;
 mod links;
 mod numbers;
 
@@ -14,13 +15,14 @@ use paramcheck_rewriting_protocol::model::build::{
 };
 use paramcheck_rewriting_protocol::model::hints::HintedSet;
 use paramcheck_rewriting_protocol::model::{
-    Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
+    Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, Variable, VariableId,
 };
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 
 pub(crate) use self::links::direction;
 use self::numbers::Limit;
+use crate::tuning::equations::MAX_EQUATIONS;
 use crate::tuning::sets::{MAX_ARITY, MAX_SETS, MAX_VALUES};
 use crate::tuning::targets::MAX_TARGET_TESTS;
 
@@ -85,6 +87,37 @@ pub(crate) fn value_tests(Template { names, body }: &Template) -> Vec<Template> 
     tests
 }
 
+/// Returns a read of each of two variables without indices, and the names of their owners.
+fn both(protocol: &Protocol, variables: [VariableId; 2]) -> (Vec<Local>, [Expr; 2]) {
+    let mut names = Vec::new();
+    let reads = variables.map(|id| {
+        let owner =
+            protocol.variables[id].owner.map(|owner| add_name(&mut names, Domain::Component(owner).into()));
+        read(protocol, id, Vec::from_iter(owner))
+    });
+    (names, reads)
+}
+
+/// Returns the equations between two Booleans, enumerations or numbers of one type. They find the components that have seen
+/// the current phase.
+fn equation_tests(protocol: &Protocol, variables: &[VariableId]) -> Vec<Template> {
+    let is_comparable = |id: &&VariableId| {
+        let Variable { ty, indices, .. } = &protocol.variables[**id];
+        let is_finite = matches!(ty.domain, Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_));
+        indices.is_empty() && (is_finite || protocol.is_unbounded_number(ty))
+    };
+
+    let mut tests = Vec::new();
+    for [&left, &right] in variables.iter().filter(is_comparable).array_combinations() {
+        if protocol.variables[left].ty.domain == protocol.variables[right].ty.domain {
+            let (names, [first, second]) = both(protocol, [left, right]);
+            tests.push(Template { names, body: equal(first, second) });
+        }
+    }
+    tests.truncate(MAX_EQUATIONS);
+    tests
+}
+
 /// Returns the comparisons between the values of two variables of an opaque or ordered type. They find the components
 /// that are ahead of another, or that have not yet caught up with a version.
 fn order_tests(protocol: &Protocol, [left, right]: [VariableId; 2]) -> Vec<Template> {
@@ -97,12 +130,7 @@ fn order_tests(protocol: &Protocol, [left, right]: [VariableId; 2]) -> Vec<Templ
         return Vec::new();
     };
 
-    let mut names = Vec::new();
-    let [first, second] = [left, right].map(|id| {
-        let owner =
-            protocol.variables[id].owner.map(|owner| add_name(&mut names, Domain::Component(owner).into()));
-        read(protocol, id, Vec::from_iter(owner))
-    });
+    let (names, [first, second]) = both(protocol, [left, right]);
     let test = |body| Template { names: names.clone(), body };
     if !protocol.sorts[sort].is_ordered {
         return if left <= right { vec![test(equal(first, second))] } else { Vec::new() };
@@ -235,6 +263,8 @@ pub(crate) struct Candidates<'a> {
     values: Vec<Template>,
     /// The comparisons of opaque or ordered values.
     orders: Vec<Template>,
+    /// The equations between other values.
+    equations: Vec<Template>,
     /// The tests of cursors and of branches.
     compounds: Vec<Template>,
     /// The tests of the targets of references.
@@ -249,9 +279,10 @@ impl<'a> Candidates<'a> {
         let is_written = |id: &VariableId| {
             Some(*id) != monitor.history && !protocol.is_arithmetic(*id) && protocol.length_of(*id).is_none()
         };
-        let variables = protocol.variables.indices().filter(is_written);
+        let variables = protocol.variables.indices().filter(is_written).collect_vec();
         let (mut numbers, elements): (Vec<_>, Vec<_>) = variables
-            .flat_map(|id| elements(protocol, id))
+            .iter()
+            .flat_map(|id| elements(protocol, *id))
             .partition(|element| protocol.natural(&element.body.ty).is_some());
         numbers.retain(|number| {
             number.names.len() < MAX_ARITY && number.names.iter().all(|name| protocol.is_actor(&name.ty))
@@ -278,6 +309,7 @@ impl<'a> Candidates<'a> {
                 .flat_map(|(left, right)| order_tests(protocol, [*left, *right]))
                 .take(MAX_SETS)
                 .collect(),
+            equations: equation_tests(protocol, &variables),
             compounds: elements
                 .iter()
                 .flat_map(|element| cursor_tests(protocol, element))
@@ -364,10 +396,26 @@ impl<'a> Candidates<'a> {
 
     /// Returns the hinted sets, with each parameter as a waiter or as a component of a member.
     pub(crate) fn hinted_ranks(&self) -> Vec<Set> {
+        self.hinted_with(|_, _| true)
+    }
+
+    /// Returns those of them that the user probably means: among the parameters of one type, the waiters come first, and in
+    /// their order.
+    pub(crate) fn intended_ranks(&self) -> Vec<Set> {
+        self.hinted_with(|names, numbers| {
+            let mut pairs = names.iter().zip(numbers).array_combinations();
+            pairs.all(|[(left, earlier), (right, later)]| left.ty != right.ty || earlier < later)
+        })
+    }
+
+    /// Returns the hinted sets in the [roles](Candidates::roles) that pass `test`. It gets their parameters and numbers.
+    fn hinted_with(&self, test: impl Fn(&[Local], &[usize]) -> bool) -> Vec<Set> {
         let mut sets = Vec::new();
         for hint in &self.monitor.protocol.hinted_sets {
             for (tuple, numbers) in self.roles(&hint.condition.names) {
-                sets.push(self.set(&tuple, self.call(hint, &numbers)));
+                if test(&hint.condition.names, &numbers) {
+                    sets.push(self.set(&tuple, self.call(hint, &numbers)));
+                }
             }
         }
         sets
@@ -400,6 +448,7 @@ impl<'a> Candidates<'a> {
         let pairs = local.iter().cartesian_product(&shared).take(MAX_SETS);
         let mut sets =
             [self.intervals(Limit::Fixed), self.countdowns(), self.intervals(Limit::Changing)].concat();
+        sets.extend(self.deadlines());
         sets.extend(self.prefixes());
         sets.extend(self.ranks_of(&self.compounds));
         sets.extend(pairs.map(|(first, second)| self.set(&[], format!("{first} & {second}"))));
@@ -411,11 +460,12 @@ impl<'a> Candidates<'a> {
         );
         sets.extend(self.ranks_of(&self.targets));
         sets.extend(self.ranks_of(&self.threshold_tests()));
+        sets.extend(self.ranks_of(&self.equations));
         sets
     }
 
     /// Returns the equations between a component of `tuple` and a waiter.
-    fn equations(&self, tuple: &[Local]) -> Vec<String> {
+    fn waiter_equations(&self, tuple: &[Local]) -> Vec<String> {
         let protocol = &self.monitor.protocol;
         let waiters = self.monitor.waiters();
         let pairs = (0..tuple.len())
@@ -437,7 +487,7 @@ impl<'a> Candidates<'a> {
     /// ones, and then those in which a number has not passed a limit.
     pub(crate) fn simple_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;
-        let equations = self.equations(tuple);
+        let equations = self.waiter_equations(tuple);
         let both = equations
             .iter()
             .array_combinations()
@@ -456,14 +506,20 @@ impl<'a> Candidates<'a> {
     /// Returns the choices of components for an action that pass or fail one test, and those of them with a waiter.
     pub(crate) fn compound_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;
-        let templates = self.values.iter().chain(&self.orders).cartesian_product([true, false]);
+        let mut sets = self.choices_by(self.values.iter().chain(&self.orders), tuple);
+        sets.extend(self.choices_by(self.equations.iter(), tuple));
+        sets
+    }
+
+    fn choices_by<'t>(&self, templates: impl Iterator<Item = &'t Template>, tuple: &[Local]) -> Vec<Set> {
         let tests = templates
+            .cartesian_product([true, false])
             .flat_map(|(Template { names, body }, value)| {
                 self.placings(&Template { names: names.clone(), body: having(value, body.clone()) }, tuple)
             })
             .collect_vec();
         let with_waiter = self
-            .equations(tuple)
+            .waiter_equations(tuple)
             .into_iter()
             .cartesian_product(&tests)
             .map(|(equation, test)| format!("{equation} & {test}"));

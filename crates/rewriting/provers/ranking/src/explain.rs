@@ -1,18 +1,14 @@
-//! Puts an argument, or the reason why there is none, into words.
+//! Puts an argument into words. [`gap`] does so for the reason why there is none.
+
+pub mod gap;
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, EventualClaim, Measure, Rank, Set};
-use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
-use paramcheck_rewriting_protocol::model::{ActionId, Topology};
+use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::print::expression::name;
 use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
 
-use crate::Gap;
 use crate::candidates::{ALL, direction};
-use crate::examples::{Examples, Role};
-
-/// The maximum number of ranks that are listed for an incomplete argument.
-const MAX_LISTED: usize = 5;
 
 /// An argument that may have any value.
 const ANY: &str = "_";
@@ -249,36 +245,6 @@ fn by_contradiction(monitor: &Monitor, argument: &Argument) -> Vec<String> {
     lines
 }
 
-/// Says which part of a proof is missing.
-pub fn gap(monitor: &Monitor, gap: &Gap) -> String {
-    match gap {
-        Gap::Cycle(steps, _) => {
-            let steps = listed(steps.iter().map(|step| monitor.step_name(*step)), "and");
-            format!("{steps} may repeat forever, since no ranking was found that bounds this cycle")
-        }
-        Gap::Blocked(_) if !monitor.dropped.is_empty() => {
-            "from some state, no path to the goal was found".to_owned()
-        }
-        Gap::Blocked(_) => {
-            let steps = listed(monitor.kept_steps().map(|step| monitor.step_name(step)), "and");
-            format!("a wait may never end, because {steps} may be disabled or unfair")
-        }
-        Gap::Lemma(argument, position) => format!(
-            "it was not proved that late in a wait, {}",
-            statement(monitor, &argument.lemmas[*position].claim)
-        ),
-        Gap::Enabledness(argument) if argument.helpful.is_empty() => {
-            "no wait was seen in small instances, but it was not proved that there is none".to_owned()
-        }
-        Gap::Enabledness(argument) => format!(
-            "a wait may block: it was not proved that {} is enabled throughout",
-            helpful(monitor, argument)
-        ),
-        Gap::Unsupported(reason) => format!("the lemmas of a ranking cannot be proved, because {reason}"),
-        Gap::Stopped(stop) => format!("the search for a ranking was stopped: {stop}"),
-    }
-}
-
 fn set_name(monitor: &Monitor, set: &Set) -> String {
     match tuple(monitor, set) {
         tuple if tuple.is_empty() => format!("`{}`", set.condition),
@@ -293,118 +259,4 @@ pub fn subject(monitor: &Monitor, position: usize) -> String {
     } else {
         monitor.subjects()[position].name.clone()
     }
-}
-
-/// Returns a few lines on the argument that has a gap, and on the hints that were of no use.
-pub fn outline(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Gap::Lemma(argument, _) | Gap::Enabledness(argument) = gap {
-        for (position, lemma) in argument.lemmas.iter().enumerate() {
-            if matches!(gap, Gap::Lemma(_, open) if *open == position) {
-                lines.push(format!("  {}  (open)", statement(monitor, &lemma.claim)));
-            } else if matches!(lemma.claim, EventualClaim::Settles { .. }) && lines.len() < MAX_LISTED {
-                lines.push(format!("  {}", statement(monitor, &lemma.claim)));
-            }
-        }
-
-        if !lines.is_empty() {
-            lines.insert(0, "the argument, in short, is that late in a wait:".to_owned());
-            let mark = if matches!(gap, Gap::Enabledness(_)) { "  (open)" } else { "" };
-            let helpful = Some(helpful(monitor, argument)).filter(|actions| !actions.is_empty());
-            lines.extend(helpful.map(|actions| format!("  {actions} is always enabled{mark}")));
-        }
-    }
-
-    for set in &examples.unchanged {
-        lines.push(format!("no remaining step changes {}", set_name(monitor, set)));
-    }
-    for set in &examples.infinite {
-        lines.push(format!(
-            "{} was ignored, since it may be infinite; limit each number by a stored one, as in `k < #log`",
-            set_name(monitor, set)
-        ));
-    }
-    lines
-}
-
-/// Returns the whole argument that has a gap, or else the lemmas that the search has found.
-pub fn progress(monitor: &Monitor, gap: &Gap, examples: &Examples) -> Vec<String> {
-    let (heading, mut lines) = match gap {
-        Gap::Lemma(attempt, _) | Gap::Enabledness(attempt) => ("not proved:", argument(monitor, attempt)),
-        _ => {
-            let lemmas = examples.lemmas.iter().map(|claim| statement(monitor, claim));
-            ("small instances suggest that late in a wait:", lemmas.collect())
-        }
-    };
-    if !lines.is_empty() {
-        lines.insert(0, heading.to_owned());
-    }
-    lines
-}
-
-/// Says what an example shows.
-pub fn role(monitor: &Monitor, role: &Role) -> String {
-    match role {
-        Role::Repeats(step) => format!("no ranking decreases with {}", monitor.step_name(*step)),
-        Role::Adds(set) if tuple(monitor, set).is_empty() => format!("`{}` becomes true", set.condition),
-        Role::Removes(set) if tuple(monitor, set).is_empty() => format!("`{}` becomes false", set.condition),
-        Role::Adds(set) => format!("{} grows", set_name(monitor, set)),
-        Role::Removes(set) => format!("{} shrinks", set_name(monitor, set)),
-        Role::Violates(claim) => format!("a step violates the lemma that {}", statement(monitor, claim)),
-        Role::NotPreserved(name) => format!("the proof relies on `{name}`, which a step violates"),
-        Role::Blocks(_) => "no helpful action is known to be enabled".to_owned(),
-    }
-}
-
-/// Returns the next step toward a proof of `property`, if there is one.
-pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, examples: &Examples) -> Option<&'static str> {
-    let protocol = &monitor.protocol;
-    let is_ring =
-        protocol.architecture.links.indices().any(|link| protocol.topology_of(link) == Some(Topology::Ring));
-    let has_induction = !monitor.waiters().is_empty()
-        && protocol
-            .hints
-            .get(property)
-            .is_some_and(|hints| hints.lemmas.iter().any(|lemma| lemma == property));
-
-    Some(match (gap, examples.states.first()) {
-        (_, Some(example)) if !example.is_reachable && example.has_begun_earlier => {
-            "add an invariant that is false in this state; if a run reaches it, but not during a wait, the property \
-             may fail only in large instances, or need a variable that records the wait"
-        }
-        (_, Some(example)) if !example.is_reachable => {
-            "add an invariant that is false in this state, and so says why no run reaches it"
-        }
-        (_, Some(example)) if matches!(example.role, Role::Adds(_)) => {
-            "change the set after `by`, so that no step of a wait adds a member"
-        }
-        (Gap::Cycle(..) | Gap::Blocked(_), _) if property == LOCAL_DEADLOCK => {
-            "say with `possible` what each component can always reach, such as its idle state; or declare as `final` \
-             the states in which it may stay forever"
-        }
-        (Gap::Cycle(..), _) if has_induction && protocol.hinted_sets.is_empty() => {
-            "specify which components the induction applies to: define `def blocks(x, y: …)` to hold if `x` waits for \
-             `y`, even if that only repeats a link, and name it after `by`; or check the fairness of the action \
-             that should end the wait"
-        }
-        (Gap::Cycle(..), _) if is_ring && monitor.waiters().is_empty() => {
-            "if this step moves a token around the ring, name the component at which it stops, as in \
-             `forall x in Node: … ~> …`; or define a set that the step shrinks, and name it after `by`"
-        }
-        (Gap::Cycle(..), _) if protocol.has_value_sorts() => {
-            "define a finite set of components or numbers that such a step shrinks, with a Boolean `def`, and name it \
-             after `by`; or check the fairness of the action that should end the wait"
-        }
-        (Gap::Cycle(..), _) => {
-            "define a set of components that such a step shrinks, with a Boolean `def`, and name it after `by`; \
-             or check the fairness of the action that should end the wait"
-        }
-        (Gap::Blocked(_), _) => "check the guard and the fairness of the action that should end the wait",
-        (Gap::Lemma(..), _) => {
-            "add an invariant that excludes the states from which a step violates this lemma; or search larger \
-             instances, in which it may be false"
-        }
-        (Gap::Enabledness(_), _) => "add an invariant that says why one of these actions is enabled",
-        (Gap::Unsupported(_) | Gap::Stopped(_), _) => return None,
-    })
 }

@@ -78,6 +78,11 @@ impl Graph {
         self.expanded.contains(&state)
     }
 
+    /// Whether the steps from all its states have been sampled.
+    pub(crate) fn is_complete(&self) -> bool {
+        self.expanded.len() == self.states.len()
+    }
+
     /// Adds random walks from the known states, beginning with the last.
     fn walk(&mut self, interpreter: &Interpreter<'_>) -> Result<(), Stop> {
         let instance = interpreter.instance;

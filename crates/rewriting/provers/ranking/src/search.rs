@@ -85,7 +85,7 @@ pub fn conjecture(
             search.restart();
             if !search.saturate(candidates.simple_ranks(), Some(candidates.compound_ranks()))? {
                 let gap = search.gap()?;
-                info!("ranking: no argument fits the samples: {}", explain::gap(monitor, &gap));
+                info!("ranking: no argument fits the samples: {}", explain::gap::summary(monitor, &gap));
                 return Err(gap);
             }
         }

@@ -52,6 +52,14 @@ pub(crate) mod numbers {
     pub(crate) const MAX_CONSTANT: usize = 12;
 }
 
+/// Equations between two variables.
+///
+/// Without them, `progress` of `progress/urcu.rws` was not proved at 20a13a27e.
+pub(crate) mod equations {
+    /// The maximum number of pairs of variables.
+    pub(crate) const MAX_EQUATIONS: usize = 100;
+}
+
 /// Lists of ranks along an order.
 ///
 /// The proofs of `examples/variables/collect.rws` and `k-state.rws` each use a list of two (36052cba1).

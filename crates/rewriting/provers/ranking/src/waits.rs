@@ -62,9 +62,9 @@ pub(crate) struct Table {
     by_view: RefCell<FxHashMap<View, Members>>,
 }
 
-/// The part of a [`Point`] that one set depends on.
+/// A part of a [`Point`], such as the one that a set depends on.
 #[derive(PartialEq, Eq, Hash)]
-struct View {
+pub(crate) struct View {
     instance: usize,
     subjects: usize,
     values: Vec<i64>,
@@ -212,6 +212,18 @@ impl<'a> Waits<'a> {
         let subjects = &self.subjects[point.instance][point.subjects];
         self.holds(&self.monitor.has_begun, subjects, point)
             && self.holds(&self.monitor.goes_on, subjects, point)
+    }
+
+    /// Returns the part of a point that has the model's own variables.
+    pub(crate) fn without_history(&self, point: Point) -> View {
+        let slots = self.interpreters[point.instance].instance.slots.iter();
+        let state = &self.samples.instances[point.instance].1.states[point.state];
+        let written = slots.zip(state.iter()).filter(|(slot, _)| Some(slot.variable) != self.monitor.history);
+        View {
+            instance: point.instance,
+            subjects: point.subjects,
+            values: written.map(|(_, value)| *value).collect(),
+        }
     }
 
     /// Returns an empty table for a set whose first `waiters` names are subjects.

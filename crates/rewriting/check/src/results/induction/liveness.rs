@@ -25,8 +25,8 @@ pub(crate) fn add_gap(
 ) {
     let fairness = granted(model.subject().fairness, &monitor.protocol.fairness);
     let examples = &examples(monitor, &fairness, gap, budget);
-    let mut lines = vec![explain::gap(monitor, gap)];
-    lines.extend(explain::outline(monitor, gap, examples));
+    let mut lines = vec![explain::gap::summary(monitor, gap)];
+    lines.extend(explain::gap::unused_hints(monitor, examples));
     if examples.states.is_empty()
         && matches!(gap, Gap::Lemma(..) | Gap::Enabledness(_))
         && budget.check().is_ok()
@@ -34,17 +34,20 @@ pub(crate) fn add_gap(
         result.remarks.push("no counterexample to induction was found in small instances".to_owned());
     }
     result.details.push(Detail::new("ranking", lines.join("\n")));
-    let progress = explain::progress(monitor, gap, examples);
+    let progress = explain::gap::progress(monitor, gap, examples);
     result.details.extend((!progress.is_empty()).then(|| Detail::verbose("argument", progress.join("\n"))));
 
     let budget = &budget.for_evidence();
-    for (position, example) in examples.states.iter().enumerate() {
-        let detail = detail(model, monitor, &result.property.name, example, budget);
-        result.details.extend(detail.map(|detail| Detail { is_verbose: position > 0, ..detail }));
+    let mut first_shown = None;
+    for example in &examples.states {
+        if let Some(detail) = detail(model, monitor, &result.property.name, example, budget) {
+            result.details.push(Detail { is_verbose: first_shown.is_some(), ..detail });
+            first_shown.get_or_insert(example);
+        }
     }
 
-    let advice = explain::advice(monitor, &result.property.name, gap, examples);
-    result.advice.extend(advice.map(|text| Advice { text: text.to_owned(), command: Vec::new() }));
+    let advice = explain::gap::advice(monitor, &result.property.name, gap, first_shown);
+    result.advice.extend(advice.map(|text| Advice { text, command: Vec::new() }));
 }
 
 /// Describes one example. Returns `None` if the budget is exhausted.
@@ -69,6 +72,13 @@ fn detail(
             instance.value_name(&subject.ty, *value)
         ));
     }
+    // The monitor stores each quantified number in a variable of its own.
+    for (slot, value) in instance.slots.iter().zip(state.iter()) {
+        let variable = &protocol.variables[slot.variable];
+        if model.protocol.variables.get(slot.variable).is_none() && protocol.is_value_sort(&variable.ty) {
+            waiting.push(format!("{} = {}", variable.name, instance.value_name(&variable.ty, *value)));
+        }
+    }
     waiting.extend(has_begun_earlier.then(|| "since an earlier state".to_owned()));
     let mut facts = vec![Fact { label: "waiting", text: waiting.join(", ") }];
 
@@ -82,7 +92,7 @@ fn detail(
     }
 
     let reachability = if *is_reachable { Reachability::Reachable } else { Reachability::Unknown };
-    Some(shown(&instance, property, &explain::role(monitor, role), &rows, facts, reachability))
+    Some(shown(&instance, property, &explain::gap::role(monitor, role), &rows, facts, reachability))
 }
 
 impl Reporter<'_> {

@@ -8,7 +8,6 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{CheckResult, Detail, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::instance::State;
-use paramcheck_rewriting_ranking::examples::Examples;
 use paramcheck_rewriting_ranking::{Gap, explain};
 use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
 use paramcheck_rewriting_strategy::views::{FailingSteps, Problem};
@@ -44,8 +43,8 @@ enum Finding {
     /// The state of a counterexample to induction for the property at this position.
     State(usize, State),
     NoSmallDeadlock,
-    /// The lines that describe the gap in a ranking.
-    Ranking(Vec<String>),
+    /// The description of the gap in a ranking.
+    Ranking(String),
 }
 
 impl<'a> Interim<'a> {
@@ -134,9 +133,7 @@ fn finding(obstacle: &Obstacle) -> Option<Finding> {
             Some(Finding::State(gap.property, gap.counterexample.as_ref()?.state.clone()))
         }
         Obstacle::Ranking(monitor, gap) if !matches!(**gap, Gap::Unsupported(_) | Gap::Stopped(_)) => {
-            let mut lines = explain::outline(monitor, gap, &Examples::default());
-            lines.push(explain::gap(monitor, gap));
-            Some(Finding::Ranking(lines))
+            Some(Finding::Ranking(explain::gap::summary(monitor, gap)))
         }
         _ => None,
     }

@@ -7,6 +7,7 @@ use paramcheck_rewriting_protocol::model::build::{compare, constant, value};
 use paramcheck_rewriting_protocol::model::{Local, Type};
 use paramcheck_rewriting_protocol::print::expression::name;
 
+use super::deadlines::Deadline;
 use super::{Candidates, Template, add_name};
 use crate::tuning::numbers::MAX_CONSTANT;
 use crate::tuning::sets::MAX_SETS;
@@ -70,6 +71,18 @@ impl Candidates<'_> {
         }
         sets.truncate(MAX_SETS);
         sets
+    }
+
+    /// Returns the numbers from each clock up to its [`Deadline`].
+    pub(super) fn deadlines(&self) -> Vec<Set> {
+        let protocol = &self.monitor.protocol;
+        let mut sets = Vec::new();
+        for template in Deadline::all(protocol).iter().flat_map(|deadline| deadline.sets(protocol)) {
+            for (tuple, condition) in self.owned(&template) {
+                sets.push(self.set(&tuple, condition));
+            }
+        }
+        sets.into_iter().unique().take(MAX_SETS).collect()
     }
 
     /// Returns the members of each stored set of numbers up to each fixed limit.

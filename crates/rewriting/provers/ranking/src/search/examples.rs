@@ -1,6 +1,8 @@
 //! Selects the states and steps that show why there is no proof. The reference semantics has evaluated all of them.
 
+use indexmap::IndexSet;
 use itertools::Itertools;
+use paramcheck_base::graph::{Lists, components};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::data::ranking::{Argument, EventualClaim, Measure, Rank, Set};
@@ -10,6 +12,7 @@ use paramcheck_rewriting_protocol::semantics::Step;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::monitor::Monitor;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::{CandidateLemma, Gap, Hints, Sampled, Search, with_search, written};
 use crate::samples::Samples;
@@ -52,6 +55,8 @@ pub struct Example {
 pub enum Role {
     /// No lemma excludes the step, which is of this kind.
     Repeats(usize),
+    /// The same, and other such steps lead back to its source. So no rank can exclude it.
+    Loops(usize),
     /// The step adds a member to a set after `by`.
     Adds(Set),
     /// The step removes a member from such a set.
@@ -117,7 +122,7 @@ impl Search<'_> {
     pub(super) fn gap(&mut self) -> Result<Gap, Stop> {
         let mut examples =
             Examples { lemmas: self.lemmas.iter().map(written).collect(), ..Examples::default() };
-        for set in self.candidates.hinted_ranks() {
+        for set in self.candidates.intended_ranks() {
             if self.waits.monitor.protocol.has_value_sorts() && self.sampled(&set)?.is_none() {
                 examples.infinite.push(set);
             }
@@ -130,7 +135,12 @@ impl Search<'_> {
         }
 
         self.judge_hints(&mut examples)?;
+        examples.states.extend(self.repeating_steps(&kinds)?);
+        Ok(Gap::Cycle(kinds, examples))
+    }
 
+    /// Returns a late step of each of these kinds, the most telling first.
+    fn repeating_steps(&self, kinds: &[usize]) -> Result<Vec<Example>, Stop> {
         // The environment is meant to act forever, so its steps come last.
         let monitor = self.waits.monitor;
         let unfair = monitor
@@ -142,18 +152,49 @@ impl Search<'_> {
         // A step of the waiting component says more about its wait than one of a bystander.
         let own_steps = self.moves.iter().filter(|step| self.is_by_waiter(step));
         let own_kinds = own_steps.map(|step| step.kind).unique().collect_vec();
-        for kind in kinds.iter().sorted_by_key(|kind| (unfair.contains(kind), !own_kinds.contains(kind))) {
-            let is_telling =
-                |step: &Move<'_>| step.kind == *kind && self.is_by_waiter(step) == own_kinds.contains(kind);
-            examples.states.extend(self.late_step(Role::Repeats(*kind), is_telling)?);
+
+        // A rank can exclude only a step that is on no cycle. So an action without cycles most likely lacks one.
+        let components = self.strong_components();
+        let is_on_cycle = |step: &Move<'_>| components[&step.source] == components[&step.target];
+        let is_telling = |step: &Move<'_>| self.is_by_waiter(step) == own_kinds.contains(&step.kind);
+        let cyclic_steps = self.moves.iter().filter(|step| is_telling(step) && is_on_cycle(step));
+        let cyclic_kinds = cyclic_steps.map(|step| step.kind).unique().collect_vec();
+
+        let priority =
+            |kind: &&usize| (unfair.contains(kind), !own_kinds.contains(kind), cyclic_kinds.contains(kind));
+        let mut examples = Vec::new();
+        for kind in kinds.iter().sorted_by_key(priority) {
+            let is_shown = |step: &Move<'_>| step.kind == *kind && is_telling(step);
+            // Where the samples are incomplete, a step may only seem to be on no cycle.
+            let is_progress = |step: &Move<'_>| {
+                let (_, graph) = &self.waits.samples.instances[step.source.instance];
+                is_shown(step) && !is_on_cycle(step) && (graph.is_complete() || !cyclic_kinds.contains(kind))
+            };
+            let example = match self.late_step(Role::Repeats(*kind), is_progress)? {
+                None => self.late_step(Role::Loops(*kind), |step| is_shown(step) && is_on_cycle(step))?,
+                found => found,
+            };
+            examples.extend(example);
         }
 
-        // A step that changes nothing says the least.
-        let is_idle = |example: &Example| {
-            example.step.as_ref().is_some_and(|step| step.target.as_ref() == Ok(&example.state))
-        };
-        examples.states.sort_by_key(is_idle);
-        Ok(Gap::Cycle(kinds, examples))
+        examples.sort_by_key(|example| matches!(example.role, Role::Loops(_)));
+        Ok(examples)
+    }
+
+    /// Returns the strongly connected component of each end of a late step, in the graph of these steps.
+    fn strong_components(&self) -> FxHashMap<Point, u32> {
+        let mut views = IndexSet::<_, FxBuildHasher>::default();
+        let mut nodes = FxHashMap::default();
+        for point in self.moves.iter().flat_map(|step| [step.source, step.target]) {
+            nodes
+                .entry(point)
+                .or_insert_with(|| views.insert_full(self.waits.without_history(point)).0 as u32);
+        }
+
+        let edges = self.moves.iter().map(|step| (nodes[&step.source], nodes[&step.target]));
+        let successors = Lists::new(views.len(), edges);
+        let numbers = components(views.len(), |node| successors.of(node as u32));
+        nodes.into_iter().map(|(point, node)| (point, numbers[node as usize])).collect()
     }
 
     /// Whether the first component that waits takes part in `step`.
@@ -186,7 +227,7 @@ impl Search<'_> {
 
     /// Adds the reason why each set after `by` is no rank.
     fn judge_hints(&mut self, examples: &mut Examples) -> Result<(), Stop> {
-        for set in self.candidates.hinted_ranks() {
+        for set in self.candidates.intended_ranks() {
             let Some(sampled) = self.sampled(&set)? else { continue };
             let Sampled { table, .. } = &*sampled;
 

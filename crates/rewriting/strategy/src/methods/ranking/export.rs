@@ -42,7 +42,7 @@ impl Problem<'_> {
         for monitor in &guide.monitors {
             match script(monitor) {
                 Ok(script) => scripts.push(script),
-                Err(NoRanking::Gap(gap)) => return Ok(Err(explain::gap(monitor, &gap))),
+                Err(NoRanking::Gap(gap)) => return Ok(Err(explain::gap::summary(monitor, &gap))),
                 Err(NoRanking::Bug(bug)) => return Err(bug),
             }
         }
