@@ -15,7 +15,7 @@ use paramcheck_interface::{
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
 use serde::{Deserialize, Serialize};
 
-use super::subject::Subject;
+use super::subject::{Subject, size_of};
 use super::{InstanceChoice, Languages, ModelText, at_most};
 
 /// The maximum number of steps in a run. Every call replays all of them.
@@ -77,6 +77,10 @@ pub struct StepResponse {
     pub enabled: Vec<Move>,
     /// The number of enabled steps, capped at 2^53 - 1.
     pub enabled_count: u64,
+    /// The number of components, if the run is one of an instance.
+    pub size: Option<usize>,
+    /// The numbers of components, for those types whose numbers determine the others.
+    pub counts: BTreeMap<String, usize>,
     /// The bound of each infinite type. Only the steps within these bounds count as enabled.
     pub bounds: Vec<Bound>,
 }
@@ -288,8 +292,17 @@ impl Player<'_> {
             let handles = event.handles.clone();
             enabled.push(Move { step: Step { event, changes }, keys, handles });
         }
-        let bounds = self.system.summary().scope.bounds;
-        Ok(StepResponse { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count, bounds })
+
+        Ok(StepResponse {
+            run,
+            choices: self.choices.clone(),
+            chosen,
+            enabled,
+            enabled_count: count,
+            size: size_of(self.system),
+            counts: BTreeMap::from_iter(self.system.independent_counts(self.budget)),
+            bounds: self.system.summary().scope.bounds,
+        })
     }
 
     /// Builds the whole run. The simulator must be in the last state. `loaded` is the replayed trace, if

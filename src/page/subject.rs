@@ -53,7 +53,9 @@ impl ModelText {
 pub struct InstanceChoice {
     /// The number of components. A balanced instance of this size is used.
     pub size: Option<usize>,
-    /// A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size.
+    /// The numbers of components by type, as for `--size`. They take precedence over the size.
+    pub counts: Option<BTreeMap<String, usize>>,
+    /// A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over both.
     pub tree: Option<String>,
     /// The bounds of some infinite types, as for `--bound`. They take precedence over those in the tree.
     pub bounds: Option<BTreeMap<String, usize>>,
@@ -62,10 +64,11 @@ pub struct InstanceChoice {
 impl InstanceChoice {
     pub(super) fn selection(&self) -> Result<Selection, Failure> {
         at_most(MAX_SIZE, self.size.unwrap_or(0), "components")?;
-        let instances = match (&self.tree, self.size) {
-            (Some(tree), _) => Selection::Tree(tree.clone()),
-            (None, Some(size)) => Selection::Sizes(size..=size),
-            (None, None) => Selection::Typical,
+        let instances = match (&self.tree, &self.counts, self.size) {
+            (Some(tree), _, _) => Selection::Tree(tree.clone()),
+            (None, Some(counts), _) => per_type(counts)?,
+            (None, None, Some(size)) => Selection::Sizes(size..=size),
+            (None, None, None) => Selection::Typical,
         };
         Ok(match &self.bounds {
             Some(bounds) => bounded(Some(instances), bounds),
@@ -156,6 +159,8 @@ pub struct DrawRequest {
 pub struct Drawing {
     /// The number of components, if an instance is drawn.
     pub size: Option<usize>,
+    /// The numbers of components, for those types whose numbers determine the others.
+    pub counts: BTreeMap<String, usize>,
     /// The bound of each infinite type.
     pub bounds: Vec<Bound>,
     /// The pictures, the most informative first.
@@ -295,6 +300,7 @@ impl Subject {
     fn drawing(&self, system: &dyn Model, budget: &Budget) -> Drawing {
         Drawing {
             size: size_of(system),
+            counts: BTreeMap::from_iter(system.independent_counts(budget)),
             bounds: system.summary().scope.bounds,
             pictures: self.pictures(system, About::default(), budget).collect(),
         }

@@ -81,6 +81,8 @@ export type Calls = {
         /** The name of the type. */
         name: string;
       }>;
+      /** The numbers of components, for those types whose numbers determine the others. */
+      counts: Record<string, number>;
       /** The pictures, the most informative first. */
       pictures: Array<Picture>;
       /** The number of components, if an instance is drawn. */
@@ -661,9 +663,11 @@ export type Gallery = {
 export type InstanceChoice = {
   /** The bounds of some infinite types, as for `--bound`. They take precedence over those in the tree. */
   bounds?: Record<string, number> | null;
+  /** The numbers of components by type, as for `--size`. They take precedence over the size. */
+  counts?: Record<string, number> | null;
   /** The number of components. A balanced instance of this size is used. */
   size?: number | null;
-  /** A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size. */
+  /** A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over both. */
   tree?: string | null;
 };
 
@@ -965,6 +969,8 @@ export type StepResponse = {
   choices: Array<number>;
   /** The labels of the chosen initial values. */
   chosen: Array<string>;
+  /** The numbers of components, for those types whose numbers determine the others. */
+  counts: Record<string, number>;
   /** The steps enabled in the last state. A long list is truncated. */
   enabled: Array<{
     /** The new values of the variables that change, in ascending order of index. */
@@ -992,6 +998,8 @@ export type StepResponse = {
   enabled_count: number;
   /** The run; absent while an initial value remains to be chosen. */
   run: Run | null;
+  /** The number of components, if the run is one of an instance. */
+  size: number | null;
 };
 
 /** One line of the response to `check`. */

@@ -161,6 +161,33 @@ scenario("independent types get a size each", async (page) => {
   await shoot(page, "protocol-sizes-per-type");
 });
 
+scenario("the simulator and the pictures have a number for each independent type", async (page) => {
+  await page.goto(server.address);
+  await upload(
+    page,
+    "Open a file",
+    "library.rws",
+    "component Lock { } component Reader { var reads: bool = false; } component Writer { }" +
+      " system Lock, many Reader, many Writer; action turn(r: Reader) { r.reads := !r.reads; }",
+  );
+  const menu = (type: string) => page.getByRole("combobox", { name: type });
+  for (const screen of ["Simulate", "Pictures"]) {
+    await show(page, screen);
+    await menu("Writer").selectOption("1");
+    await menu("Reader").selectOption("2");
+    await settled(page);
+    // The size includes the components that have no variables.
+    await see(page, ".size output", "size 4");
+    assert.equal(await menu("Lock").count(), 0);
+    await shoot(page, `protocol-counts-${screen.toLowerCase()}`);
+
+    await menu("Reader").selectOption("0");
+    await see(page, ".failure", "no instance with 0 Reader and 1 Writer");
+    await menu("Reader").selectOption("3");
+    await see(page, ".size output", "size 5");
+  }
+});
+
 scenario("infinite types get a bound each", async (page) => {
   await page.goto(server.address);
   await upload(

@@ -241,7 +241,7 @@ fn hostile_requests_are_rejected() {
     }
     for (size, tree) in [(Some(usize::MAX), None), (None, Some("Ring.1(Chain.2^5000(Chain.1))".to_owned()))] {
         rejected(StepRequest {
-            instance: InstanceChoice { size, tree, bounds: None },
+            instance: InstanceChoice { size, tree, ..InstanceChoice::default() },
             ..request(&models[0])
         });
     }

@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ModelText, StepResponse } from "../api";
 import { type Bound, BoundControls, type Bounds, boundsOf } from "../parts/bounds";
 import { Button, FileButton, SizeControl } from "../parts/controls";
+import { CountControls } from "../parts/counts";
 import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
 import { StepText } from "../run/StepList";
@@ -68,9 +69,7 @@ export function Simulator({
   }
 
   const marks = { enabled: (matching ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
-  const size =
-    simulation.instance?.size ??
-    (run && new Set(run.trace.variables.flatMap(({ agent }) => agent || [])).size);
+  const size = simulation.instance?.size ?? response?.size;
   const choices = (
     <Loaded from={here} doing="Computing the enabled steps">
       {(response) => (
@@ -102,6 +101,11 @@ export function Simulator({
           sizes={sizes}
           size={size}
           onSize={(size) => onSimulation({ instance: { size, bounds } })}
+        />
+        <CountControls
+          shown={response?.counts}
+          chosen={simulation.instance?.counts}
+          onCounts={(counts) => onSimulation({ instance: { counts, bounds } })}
         />
         <BoundControls types={types} chosen={bounds} onBounds={setBounds} />
       </div>

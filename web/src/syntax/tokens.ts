@@ -34,6 +34,7 @@ const RULES: Record<string, Rule[]> = {
       "keyword",
     ],
     // These are also common identifiers, so they count as keywords only before another word.
+    [/(?:eventually|possible)(?=\s+[!(])/y, "keyword"],
     [/(?:fair|weak|strong|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
     [

@@ -75,6 +75,12 @@ pub trait Model: Send + Sync {
         1
     }
 
+    /// Returns the numbers of components in the instance that [`Model::simulate`] uses, for those types whose numbers
+    /// determine the others. The list is empty if the model has no component types, or if a limit is reached.
+    fn independent_counts(&self, _budget: &Budget) -> Vec<(String, usize)> {
+        Vec::new()
+    }
+
     /// Returns the family of instances if the model is parameterized. A model returned by [`Family::select`]
     /// is not parameterized.
     fn family(&self) -> Option<&dyn Family> {

@@ -102,6 +102,10 @@ impl Model for RewritingModel {
         pictures::draw(self, picture, about, budget)
     }
 
+    fn independent_counts(&self, budget: &Budget) -> Vec<(String, usize)> {
+        list::independent_counts(self, budget)
+    }
+
     fn family(&self) -> Option<&dyn Family> {
         self.selected.is_none().then_some(self)
     }

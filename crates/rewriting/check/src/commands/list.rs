@@ -19,8 +19,24 @@ use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_text::counts::plural;
 use serde_json::json;
 
-use crate::model::instance::{Selected, SelectedInstance};
-use crate::model::{Core, not_built, sizes, words};
+use crate::model::instance::{Selected, SelectedInstance, per_type};
+use crate::model::{Core, RewritingModel, not_built, sizes, words};
+
+/// Implements [`paramcheck_interface::Model::independent_counts`]. Of types that determine each other, the first stays.
+pub(crate) fn independent_counts(model: &RewritingModel, budget: &Budget) -> Vec<(String, usize)> {
+    let Ok(instance) = model.representative(budget) else { return Vec::new() };
+    let mut counts = sizes::by_name(&model.core.system, &instance.tree);
+
+    let system = model.core.system.without_bounds();
+    for position in (0..counts.len()).rev() {
+        let mut others = BTreeMap::from_iter(counts.clone());
+        others.remove(&counts[position].0);
+        if per_type::complete(&system, &others, budget).is_ok() {
+            counts.remove(position);
+        }
+    }
+    counts
+}
 
 /// Implements [`paramcheck_interface::Family::instances`]. For a single instance, `limit` bounds the length
 /// of each list in its description. If the system is the architecture of a `protocol`, its Petri nets are not

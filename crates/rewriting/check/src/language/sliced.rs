@@ -160,6 +160,10 @@ impl Model for Sliced {
         }
     }
 
+    fn independent_counts(&self, budget: &Budget) -> Vec<(String, usize)> {
+        self.selected_whole().unwrap_or(&self.slice).independent_counts(budget)
+    }
+
     fn family(&self) -> Option<&dyn Family> {
         self.slice.selected.is_none().then_some(self)
     }

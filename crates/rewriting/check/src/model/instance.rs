@@ -2,7 +2,7 @@
 
 mod bounds;
 mod marking;
-mod per_type;
+pub(crate) mod per_type;
 mod rules;
 mod select;
 

@@ -25,7 +25,7 @@ type Table = BTreeMap<Vec<usize>, Common>;
 ///
 /// # Errors
 /// A type is unknown, there is no such instance, or the instances differ in the size of another type.
-pub(super) fn complete(
+pub(crate) fn complete(
     system: &System,
     given: &BTreeMap<String, usize>,
     budget: &Budget,
