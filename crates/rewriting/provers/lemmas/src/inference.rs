@@ -365,3 +365,39 @@ fn fill(table: &mut Table, samples: &Samples<'_>, budget: &Budget) -> Result<(),
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use paramcheck_rewriting_protocol::lower::load;
+
+    use super::*;
+
+    /// Returns the items of the caps that the sampling of a model reaches.
+    fn caps(text: &str) -> Vec<&'static str> {
+        let protocol = load(text).protocol.unwrap();
+        let mut inference = Inference::new(&protocol, Signature::default(), &[], Vec::new());
+        inference.sample(&Budget::unlimited()).unwrap();
+        inference.caps.iter().map(|cap| cap.items).collect()
+    }
+
+    #[test]
+    fn a_small_model_reaches_no_cap() {
+        assert_eq!(caps("var n: nat = 0; action add() { n += 1; }"), [""; 0]);
+    }
+
+    #[test]
+    fn the_cap_on_elements_is_reported_if_it_omits_one() {
+        for (last, is_reached) in [(3, false), (4, true)] {
+            let text =
+                format!("var on[0..7, 0..{last}]: bool = false; action set(i: 0..7) {{ on[i, 0] := true; }}");
+            assert_eq!(caps(&text).contains(&"elements of each variable"), is_reached);
+        }
+    }
+
+    #[test]
+    fn the_cap_on_sampling_is_reported() {
+        let text = "component P { var n: nat = 0; } component Q { } system many P, many Q;
+            action add(p: P) when forall i, j in 0..999: i * j != 999983 { p.n += 1; }";
+        assert!(caps(text).contains(&SAMPLING_WORK.items));
+    }
+}
