@@ -1,9 +1,10 @@
 //! Reports the results of the method that replaces counters by counts.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof};
-use paramcheck_rewriting_clauses::Outcome;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
+use paramcheck_rewriting_clauses::{self as clauses, Outcome};
 use paramcheck_rewriting_protocol::model::{ExprKind, Protocol, VariableId};
 use paramcheck_rewriting_strategy::task::{CounterGap, Obstacle};
 use paramcheck_rewriting_strategy::views::{Problem, ReducedView};
@@ -48,6 +49,7 @@ pub(crate) fn add_gap<'a, 's>(
     problem: &'a Problem<'s>,
     gap: &'a CounterGap,
     result: &mut CheckResult,
+    budget: &Budget,
 ) -> Option<(&'a Problem<'s>, &'a [Obstacle])> {
     let protocol = problem.subject.protocol;
     let view = || problem.reduced().expect("the model has been reduced");
@@ -81,9 +83,15 @@ pub(crate) fn add_gap<'a, 's>(
         CounterGap::Obligation(position, obstacles) => {
             let obligation = &view().reduction.obligations[*position];
             result.remarks.push(format!("it was not proved that {}", obligation.name));
-            let advice = widen_range(protocol, view(), obligation.claim);
-            if let Some(advice) = advice.or_else(|| obstacles.iter().any(is_impasse).then(review_equation)) {
+            if let Some(advice) = widen_range(protocol, view(), obligation.claim) {
                 result.advice.push(advice);
+                return None;
+            }
+            if let Some(cause) = obstacles.iter().find_map(impasse) {
+                // A lack of work or time is no evidence against the equation.
+                if !matches!(cause, clauses::Obstacle::Effort) && budget.check().is_ok() {
+                    result.advice.push(review_equation());
+                }
                 return None;
             }
             Some((if obligation.claim == Claim::Start { &view().start } else { &view().steps }, obstacles))
@@ -97,10 +105,14 @@ fn no_equation(protocol: &Protocol, counter: VariableId) -> String {
     format!("no count was found that {} equals", words::variable(protocol, counter))
 }
 
-/// Whether the clause engine has given up without a state to show. Its partial model would list every generated count.
-fn is_impasse(obstacle: &Obstacle) -> bool {
-    let Obstacle::Clauses(found, position) = obstacle else { return false };
-    !matches!(found.outcomes[*position], Outcome::Unknown(_, Some(Diagnosis::NotInductive(_))))
+/// Returns why the clause engine has stopped, if it has no state to show. Its partial model would list every generated count.
+fn impasse(obstacle: &Obstacle) -> Option<&clauses::Obstacle> {
+    let Obstacle::Clauses(found, position) = obstacle else { return None };
+    match &found.outcomes[*position] {
+        Outcome::Unknown(_, Some(Diagnosis::NotInductive(_))) => None,
+        Outcome::Unknown(cause, _) => Some(cause),
+        Outcome::Proved(_) | Outcome::Violated { .. } => None,
+    }
 }
 
 fn review_equation() -> Advice {

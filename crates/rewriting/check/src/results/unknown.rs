@@ -348,7 +348,7 @@ fn add_obstacle(
 
     match obstacle {
         Obstacle::Counters(gap) => {
-            if let Some((reduced, obstacles)) = counters::add_gap(problem, gap, result) {
+            if let Some((reduced, obstacles)) = counters::add_gap(problem, gap, result, budget) {
                 for obstacle in obstacles {
                     add_obstacle(model, reduced, task, obstacle, result, evidence, budget);
                 }

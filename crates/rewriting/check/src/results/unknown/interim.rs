@@ -74,7 +74,7 @@ impl<'a> Interim<'a> {
 
         let obstacles = telling_obstacles(model, problem, task);
         let (origin, obstacle) =
-            obstacles.into_iter().find_map(|obstacle| diagnosed(problem, obstacle, &mut result))?;
+            obstacles.into_iter().find_map(|obstacle| diagnosed(problem, obstacle, &mut result, budget))?;
         let finding = finding(obstacle);
         let failing = problem.failing_steps(task.id, self.selected);
 
@@ -112,11 +112,12 @@ fn diagnosed<'a, 's>(
     problem: &'a Problem<'s>,
     obstacle: &'a Obstacle,
     result: &mut CheckResult,
+    budget: &Budget,
 ) -> Option<(&'a Problem<'s>, &'a Obstacle)> {
     let Obstacle::Counters(gap) = obstacle else { return finding(obstacle).map(|_| (problem, obstacle)) };
 
     let mut extended = result.clone();
-    let (reduced, obstacles) = counters::add_gap(problem, gap, &mut extended)?;
+    let (reduced, obstacles) = counters::add_gap(problem, gap, &mut extended, budget)?;
     let obstacle = obstacles.iter().find(|obstacle| finding(obstacle).is_some())?;
     *result = extended;
     Some((reduced, obstacle))
