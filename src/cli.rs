@@ -1,50 +1,31 @@
 //! The command line: arguments, files, streams, signals and exit codes, for any set of languages.
 //!
-//! Each command has one module, which defines its arguments, and one entry in `COMMANDS`. Shared options come
+//! Each command has a module in `commands`, which defines its arguments. Shared options come
 //! from the groups in `options`. A command loads models through `model` and reports through a `Session`,
 //! which prints either text or one JSON [`Document`](document::Document). The `supervisor` enforces limits
 //! and handles signals for every command.
 
 mod annotation;
-mod api;
 mod bug;
-mod certify;
-mod check;
 mod cluster;
 mod command;
-mod completions;
+mod commands;
 mod console;
-mod crosscheck;
 pub mod document;
-mod draw;
-mod emit;
 mod error;
 mod exit;
-mod explain;
-mod explore;
 mod files;
-mod fmt;
 mod folders;
 mod gallery;
 mod heading;
 mod host;
-mod instances;
-mod lsp;
-mod man;
 mod model;
-mod new;
 mod options;
 mod outputs;
 mod png;
-mod replay;
-mod report;
 mod results;
-mod serve;
 mod session;
-mod step;
 mod supervisor;
-#[doc(hidden)]
-pub mod test;
 mod trace;
 mod watch;
 
@@ -55,10 +36,11 @@ use std::{panic, thread};
 use clap::FromArgMatches;
 use clap::error::ErrorKind;
 use paramcheck_base::limits::STACK_BYTES;
-use paramcheck_interface::Language;
 
+use self::command::Invocation;
 pub use self::command::definition;
-use self::command::{Command, Invocation};
+#[doc(hidden)]
+pub use self::commands::test;
 use self::console::Console;
 use self::error::Error;
 pub use self::exit::Exit;
@@ -67,32 +49,7 @@ use self::options::GlobalOptions;
 use self::session::Session;
 #[cfg(target_os = "linux")]
 pub use self::supervisor::memory::limit_reservations;
-
-/// The languages that the program supports. The first is the default for files with an unknown extension.
-pub type Languages = &'static [&'static dyn Language];
-
-/// All commands, in the order of `--help`.
-const COMMANDS: &[Command] = &[
-    check::COMMAND,
-    explore::COMMAND,
-    crosscheck::COMMAND,
-    instances::COMMAND,
-    certify::COMMAND,
-    step::COMMAND,
-    replay::COMMAND,
-    draw::COMMAND,
-    emit::COMMAND,
-    fmt::COMMAND,
-    new::COMMAND,
-    test::COMMAND,
-    explain::COMMAND,
-    completions::COMMAND,
-    serve::COMMAND,
-    report::COMMAND,
-    api::COMMAND,
-    man::COMMAND,
-    lsp::COMMAND,
-];
+use crate::languages::Languages;
 
 /// Runs the command line. `arguments` starts with the program's name.
 ///

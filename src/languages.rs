@@ -2,8 +2,11 @@
 
 use paramcheck_interface::Language;
 
-/// All languages. The first is the default for files with an unknown extension.
-pub static ALL: &[&dyn Language] = &[
+/// The languages that a program supports. The first is the default for files with an unknown extension.
+pub type Languages = &'static [&'static dyn Language];
+
+/// All built-in languages.
+pub static ALL: Languages = &[
     &paramcheck_rewriting_check::Rewriting,
     &paramcheck_ccs::CCS,
     &paramcheck_ccs::CHOREOGRAPHY,

@@ -18,16 +18,13 @@ pub use check::{CheckRequest, Evidence, LocatedStep, Outcome, StreamEvent, Sugge
 pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{Certification, CertifyRequest, Encoding, ExplainRequest, certify, explain, formula};
 pub use gallery::{Example, Gallery, SaveRequest, Saved};
-use paramcheck_interface::{Failure, Language};
+use paramcheck_interface::Failure;
 pub use report::{Report, ReportFile, Reported, ReportedResult};
 pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepRequest, StepResponse, step};
 use serde::Serialize;
 pub use subject::{
     DrawRequest, Drawing, InstanceChoice, ModelRequest, ModelText, OfferedOption, Overview, draw, model,
 };
-
-/// The languages in which models may be written.
-pub type Languages<'a> = &'a [&'a dyn Language];
 
 /// The reason why a call failed. It is sent with an HTTP status of 400 or more, or as the last event of a
 /// stream.

@@ -12,10 +12,11 @@ use paramcheck_interface::Info;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
 
+use super::commands::{COMMANDS, check};
 use super::error::Error;
 use super::options::{self, GlobalOptions};
 use super::session::Session;
-use super::{COMMANDS, Languages, check};
+use crate::languages::Languages;
 
 /// The arguments of a command.
 pub(super) trait Run: Args {

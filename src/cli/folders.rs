@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input as codes;
 
-use super::{Languages, files};
+use super::files;
+use crate::languages::Languages;
 
 /// The maximum number of folders to search.
 const MAX_FOLDERS: usize = 10_000;

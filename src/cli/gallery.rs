@@ -8,7 +8,8 @@ use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::line;
 
 use super::error::Rejected;
-use super::{Languages, files, folders};
+use super::{files, folders};
+use crate::languages::Languages;
 use crate::page::{Gallery, ModelText, SaveRequest, Saved};
 
 /// The maximum total size of the models in a folder, in bytes.

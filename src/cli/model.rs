@@ -15,7 +15,8 @@ use paramcheck_text::source::SourceFile;
 use super::error::Error;
 use super::options::{ModelOptions, PropertyOptions, ScopeOptions, SettingOptions, StateOptions};
 use super::session::Session;
-use super::{Languages, files, folders, outputs, supervisor};
+use super::{files, folders, outputs, supervisor};
+use crate::languages::Languages;
 use crate::shell;
 
 /// The maximum number of combinations of parameter values.

@@ -16,7 +16,8 @@ use itertools::Itertools;
 use paramcheck_interface::{Bounds, Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
 pub(super) use self::values::{Denied, parse_count, parse_seconds};
-use super::{Languages, supervisor};
+use super::supervisor;
+use crate::languages::Languages;
 use crate::library::default_options;
 
 const MODEL: &str = "Model";
@@ -164,7 +165,7 @@ pub(super) fn add_languages(
             argument,
             infos()
                 .flat_map(|info| info.pictures.iter().chain(info.graphs))
-                .chain([&super::draw::TRACE])
+                .chain([&super::commands::draw::TRACE])
                 .map(|picture| Choice { name: picture.name, help: picture.help }),
         ),
         _ => argument,

@@ -11,7 +11,8 @@ use paramcheck_files::Mode;
 
 use super::error::Error;
 use super::session::Session;
-use super::{Languages, console, files};
+use super::{console, files};
+use crate::languages::Languages;
 
 /// Well-known extensions, in addition to those of the languages and their output formats.
 const KNOWN: [&str; 39] = [

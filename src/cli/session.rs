@@ -24,8 +24,9 @@ use super::heading::heading;
 use super::model::{Input, Subject};
 use super::options::{Denied, Presentation};
 use super::supervisor::{self, PROGRESS, lock, progress};
-use super::{Languages, bug, files};
+use super::{bug, files};
 use crate::diagnostic::DiagnosticReport;
+use crate::languages::Languages;
 
 /// The state of one invocation.
 pub(super) struct Session {

@@ -8,7 +8,8 @@ use paramcheck_interface::{Bug, Failure};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::{Example, Gallery, Languages, ModelRequest, Report, ReportFile, Reported, html};
+use super::{Example, Gallery, ModelRequest, Report, ReportFile, Reported, html};
+use crate::languages::Languages;
 
 /// The default time limit of one call.
 pub const TIME_LIMIT: Duration = Duration::from_secs(20);
@@ -38,7 +39,7 @@ pub enum Call {
 /// # Errors
 /// The request is invalid, or the call fails.
 pub fn respond(
-    languages: Languages<'_>,
+    languages: Languages,
     call: Call,
     request: &str,
     budget: &Budget,
@@ -83,7 +84,7 @@ pub fn line(response: &impl Serialize) -> String {
     serde_json::to_string(response).unwrap_or_else(|error| unreachable!("every response is JSON: {error}"))
 }
 
-fn report(languages: Languages<'_>, request: ModelRequest, budget: &Budget) -> Result<ReportFile, Failure> {
+fn report(languages: Languages, request: ModelRequest, budget: &Budget) -> Result<ReportFile, Failure> {
     let name = request.model.name.clone();
     let reported = Reported::new(languages, Example::of(request.model), Duration::MAX, 1, budget, &|_| ())?;
     Ok(ReportFile { html: html::render(&Report::new(name, vec![reported])).map_err(Bug::new)? })

@@ -23,7 +23,8 @@ use paramcheck_interface::{
 use serde::{Deserialize, Serialize};
 
 use super::subject::{InstanceChoice, LoadResult, Subject};
-use super::{Languages, ModelText, Overview, Run};
+use super::{ModelText, Overview, Run};
+use crate::languages::Languages;
 use crate::library::default_options;
 use crate::shell::format_command;
 
@@ -220,7 +221,7 @@ pub struct Evidence {
 /// A property does not exist, the model cannot be checked, or evidence fails its recheck. In the last case,
 /// the other properties are still reported.
 pub fn check(
-    languages: Languages<'_>,
+    languages: Languages,
     request: &CheckRequest,
     budget: &Budget,
     emit: &(dyn Fn(StreamEvent) + Sync),

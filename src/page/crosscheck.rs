@@ -10,7 +10,8 @@ use paramcheck_picture::MAX_COMPONENTS;
 use serde::Deserialize;
 
 use super::subject::Subject;
-use super::{Languages, ModelText, at_most};
+use super::{ModelText, at_most};
+use crate::languages::Languages;
 use crate::library::default_options;
 
 /// The default of [`CrosscheckRequest::max_size`].
@@ -32,7 +33,7 @@ pub struct CrosscheckRequest {
 /// # Errors
 /// The model has errors, the size is too large, or evidence fails its recheck.
 pub fn crosscheck(
-    languages: Languages<'_>,
+    languages: Languages,
     request: &CrosscheckRequest,
     budget: &Budget,
 ) -> Result<Crosscheck, Failure> {

@@ -8,7 +8,8 @@ use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
 
 use super::subject::{Subject, size_of};
-use super::{InstanceChoice, Languages, ModelText, at_most};
+use super::{InstanceChoice, ModelText, at_most};
+use crate::languages::Languages;
 use crate::library::default_options;
 
 /// The request of the calls `explain` and `formula`.
@@ -30,7 +31,7 @@ pub struct ExplainRequest {
 /// # Errors
 /// The model has errors, the property or instance does not exist, or the result has no explanation.
 pub fn explain(
-    languages: Languages<'_>,
+    languages: Languages,
     request: &ExplainRequest,
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
@@ -65,11 +66,7 @@ pub struct Encoding {
 ///
 /// # Errors
 /// The model has errors or no rewriting rules, or the property or instance does not exist.
-pub fn formula(
-    languages: Languages<'_>,
-    request: &ExplainRequest,
-    budget: &Budget,
-) -> Result<Encoding, Failure> {
+pub fn formula(languages: Languages, request: &ExplainRequest, budget: &Budget) -> Result<Encoding, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     let Some(paths) = subject.info.pictures.iter().find(|output| output.needs == Needs::ModelOrInstance)
     else {
@@ -116,7 +113,7 @@ pub struct Certification {
 /// # Errors
 /// The model has errors or is not parameterized, or a limit is reached.
 pub fn certify(
-    languages: Languages<'_>,
+    languages: Languages,
     request: &CertifyRequest,
     budget: &Budget,
 ) -> Result<Certification, Failure> {

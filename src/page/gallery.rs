@@ -12,7 +12,8 @@ use paramcheck_interface::Template;
 use paramcheck_text::line;
 use serde::{Deserialize, Serialize};
 
-use super::{Languages, ModelText};
+use super::ModelText;
+use crate::languages::Languages;
 
 static EXAMPLES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/examples");
 
@@ -99,7 +100,7 @@ impl Gallery {
     pub const INDEX: &str = "README.md";
 
     /// Returns the built-in examples and templates.
-    pub fn of_examples(languages: Languages<'_>) -> Self {
+    pub fn of_examples(languages: Languages) -> Self {
         let mut models = Vec::new();
         let mut open = vec![&EXAMPLES];
         while let Some(folder) = open.pop() {
@@ -118,7 +119,7 @@ impl Gallery {
 
     /// Adds the templates of all languages.
     #[must_use]
-    pub fn with_templates(self, languages: Languages<'_>) -> Self {
+    pub fn with_templates(self, languages: Languages) -> Self {
         let templates = languages.iter().map(|language| language.info()).flat_map(|info| {
             info.templates
                 .iter()

@@ -12,9 +12,10 @@ use serde::Serialize;
 
 use super::check::CheckJob;
 use super::subject::{LoadResult, Subject};
-use super::{Evidence, Example, Languages, Outcome, Overview, StreamEvent};
+use super::{Evidence, Example, Outcome, Overview, StreamEvent};
 use crate::default_options;
 use crate::diagnostic::DiagnosticReport;
+use crate::languages::Languages;
 
 /// Proofs are drawn in every size up to this one.
 const MAX_SIZE: usize = 12;
@@ -87,7 +88,7 @@ impl Reported {
     /// # Errors
     /// The model cannot be loaded within the limits, or evidence fails its recheck.
     pub fn new(
-        languages: Languages<'_>,
+        languages: Languages,
         example: Example,
         time: Duration,
         threads: usize,

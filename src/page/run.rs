@@ -16,7 +16,8 @@ use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
 use serde::{Deserialize, Serialize};
 
 use super::subject::{Subject, size_of};
-use super::{InstanceChoice, Languages, ModelText, at_most};
+use super::{InstanceChoice, ModelText, at_most};
+use crate::languages::Languages;
 
 /// The maximum number of steps in a run. Every call replays all of them.
 const MAX_LENGTH: usize = 2_000;
@@ -144,11 +145,7 @@ pub struct Frame {
 ///
 /// # Errors
 /// The model has errors, a step is not enabled, the run is too large, or a limit is reached.
-pub fn step(
-    languages: Languages<'_>,
-    request: &StepRequest,
-    budget: &Budget,
-) -> Result<StepResponse, Failure> {
+pub fn step(languages: Languages, request: &StepRequest, budget: &Budget) -> Result<StepResponse, Failure> {
     let StepRequest { trace, choices, .. } = request;
     let mut text = request.model.clone();
     let random = request.random.unwrap_or_default();

@@ -14,9 +14,9 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
 
-use super::{Languages, at_most};
+use super::at_most;
 use crate::diagnostic::DiagnosticReport;
-use crate::languages::TRANSITION_GRAPH;
+use crate::languages::{Languages, TRANSITION_GRAPH};
 
 /// The maximum number of diagnostics. Computing each position takes one pass over the text.
 const MAX_DIAGNOSTICS: usize = 200;
@@ -171,7 +171,7 @@ pub struct Drawing {
 ///
 /// # Errors
 /// The language does not exist, or a limit is reached.
-pub fn model(languages: Languages<'_>, request: &ModelRequest, budget: &Budget) -> Result<Overview, Failure> {
+pub fn model(languages: Languages, request: &ModelRequest, budget: &Budget) -> Result<Overview, Failure> {
     let mut loaded = LoadResult::new(languages, &request.model, budget)?;
     loaded.illustrate(budget);
     Ok(loaded.overview)
@@ -181,7 +181,7 @@ pub fn model(languages: Languages<'_>, request: &ModelRequest, budget: &Budget) 
 ///
 /// # Errors
 /// The model has errors, or the instance does not exist.
-pub fn draw(languages: Languages<'_>, request: &DrawRequest, budget: &Budget) -> Result<Drawing, Failure> {
+pub fn draw(languages: Languages, request: &DrawRequest, budget: &Budget) -> Result<Drawing, Failure> {
     Subject::read(languages, &request.model, budget)?.draw(&request.instance.selection()?, budget)
 }
 
@@ -193,7 +193,7 @@ pub(super) struct LoadResult {
 }
 
 impl LoadResult {
-    pub(super) fn new(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
+    pub(super) fn new(languages: Languages, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
         let language = driver::language_of(languages, &text.name, text.language.as_deref())?;
         let info = language.info();
         let source = Arc::new(SourceFile::new(&text.name, &text.text));
@@ -261,7 +261,7 @@ pub(super) struct Subject {
 
 impl Subject {
     /// Loads a model, or fails with its first error.
-    pub(super) fn read(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
+    pub(super) fn read(languages: Languages, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
         let LoadResult { subject, diagnostics, .. } = LoadResult::new(languages, text, budget)?;
         subject.ok_or_else(|| match diagnostics.into_iter().find(Diagnostic::is_error) {
             Some(error) => {

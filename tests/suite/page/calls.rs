@@ -4,8 +4,8 @@ use std::sync::Mutex;
 
 use itertools::Itertools;
 use paramcheck::Budget;
-use paramcheck::languages::ALL;
-use paramcheck::page::{self, Example, Languages, ModelText, Rejection, Report, Reported};
+use paramcheck::languages::{ALL, Languages};
+use paramcheck::page::{self, Example, ModelText, Rejection, Report, Reported};
 use paramcheck_interface::Failure;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -28,7 +28,7 @@ pub(super) fn example(path: &str) -> ModelText {
 /// Makes a call, and returns the response or the rejection message.
 pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
     fn with<R: DeserializeOwned, A: Serialize>(
-        call: fn(Languages<'_>, &R, &Budget) -> Result<A, Failure>,
+        call: fn(Languages, &R, &Budget) -> Result<A, Failure>,
         request: Value,
     ) -> Result<Value, Failure> {
         call(ALL, &from_value(request).unwrap(), &Budget::unlimited()).map(|response| json!(response))

@@ -6,13 +6,13 @@ use clap::{Args, ValueHint};
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{Certified, Failure};
 
-use super::command::{Command, Run};
-use super::document::{Acceptance, Checked, Judgment};
-use super::error::{Error, Rejected};
-use super::model::{Subject, is_assignment};
-use super::options::{Limits, Presentation, PropertyOptions, SettingOptions};
-use super::session::Session;
-use super::{files, supervisor};
+use crate::cli::command::{Command, Run};
+use crate::cli::document::{Acceptance, Checked, Judgment};
+use crate::cli::error::{Error, Rejected};
+use crate::cli::model::{Subject, is_assignment};
+use crate::cli::options::{Limits, Presentation, PropertyOptions, SettingOptions};
+use crate::cli::session::Session;
+use crate::cli::{files, supervisor};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("certify", "Check a certificate against a model").only_for_all_sizes();

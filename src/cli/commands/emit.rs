@@ -6,16 +6,16 @@ use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_text::nearest::{nearest, suggestion};
 
-use super::command::{Command, Run};
-use super::error::Error;
 use super::instances::table;
-use super::model::{Input, Subject};
-use super::options::{
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::model::{Input, Subject};
+use crate::cli::options::{
     Destination, EngineOptions, Limits, ModelOptions, PropertyOptions, ScopeOptions, SearchOptions,
 };
-use super::outputs::{self, Format};
-use super::session::Session;
-use super::supervisor;
+use crate::cli::outputs::{self, Format};
+use crate::cli::session::Session;
+use crate::cli::supervisor;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("emit", "Export a model or a property for another tool").without_verdict();

@@ -15,17 +15,17 @@ use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::counts::decimal;
 use paramcheck_text::printable;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
 use super::instances::table;
-use super::model::{Input, Subject};
-use super::options::{
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::model::{Input, Subject};
+use crate::cli::options::{
     EngineOptions, Limits, MaxSize, ModelOptions, Presentation, PropertyOptions, SearchOptions,
 };
-use super::results::Task;
-use super::session::Session;
-use super::supervisor;
+use crate::cli::results::Task;
+use crate::cli::session::Session;
+use crate::cli::supervisor;
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>(
     "crosscheck",

@@ -15,13 +15,14 @@ use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 use serde::Serialize;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::options::Limits;
-use super::session::Session;
-use super::supervisor::{self, leftovers, lock};
-use super::{Languages, files, gallery};
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::options::Limits;
+use crate::cli::session::Session;
+use crate::cli::supervisor::{self, leftovers, lock};
+use crate::cli::{files, gallery};
+use crate::languages::Languages;
 use crate::page::api::{Call, TIME_LIMIT, parse};
 use crate::page::{self, CheckRequest, ModelRequest, Outcome, Rejection, StreamEvent};
 

@@ -7,10 +7,10 @@ use itertools::Itertools;
 use paramcheck_driver::codes;
 use paramcheck_text::nearest::nearest;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::session::Session;
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::session::Session;
 use crate::diagnostic::severity_name;
 
 pub(super) const COMMAND: Command =

@@ -18,15 +18,15 @@ use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::model::is_assignment;
-use super::options::{Limits, OUTPUT, SettingOptions, Threads};
-use super::outputs::Format;
-use super::session::Session;
-use super::supervisor::{self, lock};
-use super::{files, gallery};
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::model::is_assignment;
+use crate::cli::options::{Limits, OUTPUT, SettingOptions, Threads};
+use crate::cli::outputs::Format;
+use crate::cli::session::Session;
+use crate::cli::supervisor::{self, lock};
+use crate::cli::{files, gallery};
 use crate::page::{Example, Report, Reported, StreamEvent, html};
 
 pub(super) const COMMAND: Command =

@@ -10,11 +10,11 @@ use paramcheck_interface::Failure;
 use paramcheck_web_server::{Asset, Handler, Server};
 
 use super::api::ATTACHED;
-use super::command::{Command, Run};
-use super::error::Error;
-use super::options::Limits;
-use super::session::Session;
-use super::{files, gallery};
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::options::Limits;
+use crate::cli::session::Session;
+use crate::cli::{files, gallery};
 use crate::page::api::Call;
 use crate::page::html::LICENSES;
 
@@ -22,22 +22,22 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("serve", "Edit, check and simulate models in a browser");
 
 static ASSETS: [Asset; 5] = [
-    Asset { name: "", media_type: "text/html; charset=utf-8", text: include_str!("../../web/page.html") },
+    Asset { name: "", media_type: "text/html; charset=utf-8", text: include_str!("../../../web/page.html") },
     Asset {
         name: "page.js",
         media_type: "text/javascript; charset=utf-8",
-        text: include_str!("../../web/dist/page.js"),
+        text: include_str!("../../../web/dist/page.js"),
     },
     Asset {
         name: "page.css",
         media_type: "text/css; charset=utf-8",
-        text: include_str!("../../web/dist/page.css"),
+        text: include_str!("../../../web/dist/page.css"),
     },
     Asset { name: "LICENSES.txt", media_type: "text/plain; charset=utf-8", text: LICENSES },
     Asset {
         name: "json.schema.json",
         media_type: "application/json",
-        text: include_str!("../../docs/json.schema.json"),
+        text: include_str!("../../../docs/json.schema.json"),
     },
 ];
 

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-const GLOSSARY: &str = include_str!("../../../docs/reference/glossary.md");
+const GLOSSARY: &str = include_str!("../../../../docs/reference/glossary.md");
 
 /// A row of the glossary's table.
 struct Entry {

@@ -9,11 +9,12 @@ use paramcheck_driver::{language_of, matches_extension};
 use paramcheck_files::Mode;
 use paramcheck_interface::{Failure, Info, Template};
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::options::LanguageName;
-use super::session::Session;
-use super::{Languages, files, folders};
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::options::LanguageName;
+use crate::cli::session::Session;
+use crate::cli::{files, folders};
+use crate::languages::Languages;
 use crate::shell::{argument, quoted};
 
 pub(super) const COMMAND: Command =

@@ -8,16 +8,16 @@ use paramcheck_interface::{About, Failure, Info, Needs, Output, PropertyId, Sele
 use paramcheck_picture::{ChartStyle, chart};
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::model::{Input, Subject};
-use super::options::{
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::model::{Input, Subject};
+use crate::cli::options::{
     Destination, Full, Limits, ModelOptions, OUTPUT, PropertyOptions, StateOptions, TraceFile,
 };
-use super::outputs::{self, Format};
-use super::session::Session;
-use super::trace::Traced;
-use super::{png, supervisor};
+use crate::cli::outputs::{self, Format};
+use crate::cli::session::Session;
+use crate::cli::trace::Traced;
+use crate::cli::{png, supervisor};
 use crate::languages::TRANSITION_GRAPH;
 use crate::library::default_options;
 
@@ -25,7 +25,7 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace").without_verdict();
 
 /// The sequence chart, which is available for every language.
-pub(super) const TRACE: Output =
+pub(in crate::cli) const TRACE: Output =
     Output::new("trace", Needs::Trace, "the steps of a trace, as a sequence chart");
 
 const SVG: Format = Format { name: "svg", extensions: &["svg"] };

@@ -9,13 +9,13 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_text::{line, printable};
 use similar::TextDiff;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::files;
-use super::model::Input;
-use super::options::{LanguageName, LanguageOptions, SettingOptions};
-use super::session::Session;
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::files;
+use crate::cli::model::Input;
+use crate::cli::options::{LanguageName, LanguageOptions, SettingOptions};
+use crate::cli::session::Session;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("fmt", "Format rewriting systems").without_verdict();

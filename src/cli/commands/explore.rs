@@ -7,13 +7,13 @@ use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::Options;
 use paramcheck_text::counts::plural;
 
-use super::cluster::ClusterOptions;
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::model::{Input, Subject};
-use super::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions, SearchOptions};
-use super::session::Session;
+use crate::cli::cluster::ClusterOptions;
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::model::{Input, Subject};
+use crate::cli::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions, SearchOptions};
+use crate::cli::session::Session;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("explore", "Count the states, transitions and deadlocks of a model");

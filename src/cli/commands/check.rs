@@ -18,24 +18,24 @@ use paramcheck_interface::{
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::{columns, printable};
 
-use super::annotation::Annotation;
-use super::cluster::ClusterOptions;
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::heading::Printed;
-use super::model::{Input, Subject};
-use super::options::{
+use crate::cli::annotation::Annotation;
+use crate::cli::cluster::ClusterOptions;
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::heading::Printed;
+use crate::cli::model::{Input, Subject};
+use crate::cli::options::{
     self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
     SearchOptions, TraceFile,
 };
-use super::outputs::Format;
-use super::results::Task;
-use super::session::Session;
-use super::{files, trace, watch};
+use crate::cli::outputs::Format;
+use crate::cli::results::Task;
+use crate::cli::session::Session;
+use crate::cli::{files, trace, watch};
 use crate::shell;
 
-pub(super) const COMMAND: Command =
+pub(in crate::cli) const COMMAND: Command =
     Command::new::<Arguments>("check", "Check the properties of models (the default command)");
 
 #[derive(Args)]

@@ -14,15 +14,15 @@ use paramcheck_interface::{Bug, Mismatch, Trace};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::printable;
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::model::{Input, Subject};
-use super::options::{Limits, ModelOptions, PropertyOptions, Seed, StateOptions, TraceFile};
-use super::outputs::Format;
-use super::session::Session;
-use super::trace::{self, Traced};
-use super::{files, supervisor};
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::model::{Input, Subject};
+use crate::cli::options::{Limits, ModelOptions, PropertyOptions, Seed, StateOptions, TraceFile};
+use crate::cli::outputs::Format;
+use crate::cli::session::Session;
+use crate::cli::trace::{self, Traced};
+use crate::cli::{files, supervisor};
 
 /// The maximum length of a command, in bytes. It also bounds the memory used when reading from a device.
 const MAX_LINE_LENGTH: u64 = 1 << 16;

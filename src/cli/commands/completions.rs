@@ -2,9 +2,9 @@
 
 use clap::Args;
 
-use super::command::{self, Command, Run};
-use super::error::Error;
-use super::session::Session;
+use crate::cli::command::{self, Command, Run};
+use crate::cli::error::Error;
+use crate::cli::session::Session;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("completions", "Print a completion script for a shell")

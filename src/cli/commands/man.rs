@@ -3,9 +3,9 @@
 use clap::Args;
 use clap_mangen::Man;
 
-use super::command::{self, Command, Run};
-use super::error::Error;
-use super::session::Session;
+use crate::cli::command::{self, Command, Run};
+use crate::cli::error::Error;
+use crate::cli::session::Session;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("man", "Print the manual page, as in `paramcheck man | man -l -`")

@@ -8,13 +8,13 @@ use paramcheck_driver::{self as driver, ReplayError, Replayed, text};
 use paramcheck_interface::{End, Truth};
 use paramcheck_text::counts::plural;
 
-use super::command::{Command, Run};
-use super::document::{Acceptance, Judgment};
-use super::error::Error;
-use super::options::{Full, Limits, Presentation, PropertyOptions, SettingOptions};
-use super::session::Session;
-use super::trace::Traced;
-use super::{files, supervisor};
+use crate::cli::command::{Command, Run};
+use crate::cli::document::{Acceptance, Judgment};
+use crate::cli::error::Error;
+use crate::cli::options::{Full, Limits, Presentation, PropertyOptions, SettingOptions};
+use crate::cli::session::Session;
+use crate::cli::trace::Traced;
+use crate::cli::{files, supervisor};
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>("replay", "Check a trace against a model");
 

@@ -29,15 +29,16 @@ use paramcheck_text::source::SourceFile;
 use toml_edit::DocumentMut;
 
 use self::junit::{TestCase, TestOutcome};
-use super::annotation::Annotation;
-use super::command::{Command, Run};
-use super::document::{Checked, Difference};
-use super::error::Error;
-use super::exit::Exit;
-use super::options::{Limits, Presentation, Threads};
-use super::outputs::Format;
-use super::session::Session;
-use super::{Languages, files, folders, supervisor};
+use crate::cli::annotation::Annotation;
+use crate::cli::command::{Command, Run};
+use crate::cli::document::{Checked, Difference};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::options::{Limits, Presentation, Threads};
+use crate::cli::outputs::Format;
+use crate::cli::session::Session;
+use crate::cli::{files, folders, supervisor};
+use crate::languages::Languages;
 use crate::library::default_options;
 
 pub(super) const COMMAND: Command =

@@ -10,12 +10,12 @@ use clap::Args;
 use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, JobKind, serve};
 
 use super::api::ATTACHED;
-use super::command::{Command, Run};
-use super::error::Error;
 use super::explain::glossary;
-use super::options::Limits;
-use super::session::Session;
-use super::supervisor::memory::{self, Resident};
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::options::Limits;
+use crate::cli::session::Session;
+use crate::cli::supervisor::memory::{self, Resident};
 
 pub(super) const COMMAND: Command = Command::new::<Server>("lsp", "Run the language server for an editor");
 

@@ -7,13 +7,13 @@ use paramcheck_interface::Instances;
 use paramcheck_text::counts::decimal;
 use paramcheck_text::{columns, printable};
 
-use super::command::{Command, Run};
-use super::error::Error;
-use super::exit::Exit;
-use super::model::Subject;
-use super::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions};
-use super::session::Session;
-use super::supervisor;
+use crate::cli::command::{Command, Run};
+use crate::cli::error::Error;
+use crate::cli::exit::Exit;
+use crate::cli::model::Subject;
+use crate::cli::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions};
+use crate::cli::session::Session;
+use crate::cli::supervisor;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("instances", "Count and list the instances of a parameterized model")
