@@ -78,7 +78,7 @@ fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
     for call in [&["crowd"][..], &["here"], &["two = #busy >= 2 & #s7 >= 4"]] {
         let output = of(call);
         assert!(output.contains("Node is in `busy`"), "{output}");
-        assert!(output.contains("Node, each error state"), "{output}");
+        assert!(output.contains("Clock, each error state"), "{output}");
     }
     let folder = super::folder("why-large");
     let model = super::file(&folder, "clocks.rs", clocks());
