@@ -145,7 +145,8 @@ pub(crate) fn conclude(
         let mut result = withdrawn(result, Unknown::new(Reason::Bounded, text));
         if temporal.goal().is_some() {
             let command = vec!["check".to_owned(), "--property".to_owned(), model.request(property)];
-            result.advice.push(Advice { text: "a proof for all sizes needs no bounds:".to_owned(), command });
+            let text = "for a proof that needs no bounds, or the reason why there is none:".to_owned();
+            result.advice.push(Advice { text, command });
         }
         return Ok(result);
     }
@@ -328,16 +329,22 @@ impl Checker for Concluder<'_> {
             call.fault = Some(results[position].clone()?);
         }
         let mut decided = Vec::new();
+        let mut proved = Vec::new();
         for (&id, result) in properties.iter().zip(results) {
             decided.push(match result {
-                Ok(provisional) if model.selected.is_some() && provisional.has_proof() => {
-                    Ok(default_bounds::or_proved(self, id, call.finish(id, provisional)?, budget)?)
-                }
                 Ok(provisional) => {
+                    proved.extend(provisional.has_proof().then_some(decided.len()));
                     Ok(default_bounds::or_searched(self, id, call.finish(id, provisional)?, budget)?)
                 }
                 Err(bug) => Err(bug),
             });
+        }
+
+        // This comes last, since it may take the remaining time.
+        for position in proved {
+            if let Ok(result) = &mut decided[position] {
+                default_bounds::prove_all_sizes(self, properties[position], result, budget)?;
+            }
         }
         Ok(decided)
     }

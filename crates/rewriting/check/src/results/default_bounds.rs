@@ -1,7 +1,9 @@
 //! Searches with bounds that the user has not chosen. They prove something only if the bounds make no difference.
 
 use std::sync::OnceLock;
+use std::time::Duration;
 
+use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant, Progress};
 use paramcheck_interface::{
     Advice, Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Model, Options, Property,
@@ -123,44 +125,36 @@ pub(crate) fn or_searched(
 }
 
 /// Replaces the `result` that a liveness property holds only within the bounds by a proof for all sizes, if there is one.
-pub(crate) fn or_proved(
+pub(crate) fn prove_all_sizes(
     checker: &Concluder<'_>,
     id: PropertyId,
-    mut result: CheckResult,
+    result: &mut CheckResult,
     budget: &Budget,
-) -> Result<CheckResult, Failure> {
+) -> Result<(), Failure> {
     let Concluder { model, options, .. } = *checker;
     let is_bounded =
         matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Bounded);
     let is_liveness = matches!(model.get(id)?.1, Goal::Temporal(temporal) if temporal.goal().is_some());
     if !(options.is_engine_free && is_bounded && is_liveness) {
-        return Ok(result);
+        return Ok(());
     }
 
     // A counterexample of another size is neither searched for, nor recorded as a violation.
+    let skip = ["search,bounds,probe"].into_iter().chain(options.skip).join(",");
     let detached = Budget { progress: Progress::default(), ..budget.clone() };
     let family =
         RewritingModel { selected: None, has_default_bound: false, scope: OnceLock::new(), ..model.clone() };
-    let skip = Some("search,bounds,probe");
-    let options = Options {
-        skip,
-        seed: options.seed,
-        memory: options.memory,
-        host: options.host,
-        ..Options::default()
-    };
+    let Options { seed, memory, host, .. } = options;
+    let options = Options { skip: Some(&skip), seed, memory, host, ..Options::default() };
+
     let general = match family.checker(DIRECT, &options)?.decide(&[id], &detached) {
         Ok(mut results) => results.remove(0)?,
-        Err(Failure::Input(_) | Failure::Stopped(_)) => return Ok(result),
+        Err(Failure::Input(_) | Failure::Stopped(_)) => return Ok(()),
         Err(failure) => return Err(failure),
     };
-
-    let elapsed = result.elapsed + general.elapsed;
     if general.verdict() == Verdict::Proved {
-        return Ok(CheckResult { elapsed, ..general });
+        // The driver then measures the time of both attempts.
+        *result = CheckResult { elapsed: Duration::ZERO, ..general };
     }
-    for advice in &mut result.advice {
-        advice.text = "no proof for all sizes was found either; to see why:".to_owned();
-    }
-    Ok(CheckResult { elapsed, ..result })
+    Ok(())
 }
