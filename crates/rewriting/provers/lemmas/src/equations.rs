@@ -86,9 +86,12 @@ pub fn guess(
         let mut table = Table::new(protocol, counter, ty, excluded);
         samples.iter().for_each(|(instance, graph)| table.add(instance, graph));
 
-        // A natural number that hardly changes fits a count by accident, as when the bound cuts its increments.
-        let has_counted = table.rows.iter().any(|row| row.value.abs_diff(row.initial) > 1);
-        if protocol.natural(&protocol.variables[counter].ty).is_some() && !has_counted {
+        // A number that hardly changes fits a count by accident, as when a bound cuts its steps. Only a wide range cannot
+        // do without an equation.
+        let is_natural = protocol.natural(&protocol.variables[counter].ty).is_some();
+        let least_change = if is_natural { 2 } else { 1 };
+        let has_counted = table.rows.iter().any(|row| row.value.abs_diff(row.initial) >= least_change);
+        if !has_counted && !is_wide(protocol, counter) {
             return Ok(None);
         }
 
