@@ -20,6 +20,7 @@ use paramcheck_rewriting_protocol::model::{
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 
+use self::deadlines::Deadline;
 pub(crate) use self::links::direction;
 use self::numbers::Limit;
 use crate::tuning::equations::MAX_EQUATIONS;
@@ -507,7 +508,12 @@ impl<'a> Candidates<'a> {
     pub(crate) fn compound_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;
         let mut sets = self.choices_by(self.values.iter().chain(&self.orders), tuple);
-        sets.extend(self.choices_by(self.equations.iter(), tuple));
+
+        // A step that tests a deadline in its block helps only on one side of it.
+        let protocol = &self.monitor.protocol;
+        let deadlines =
+            Deadline::all(protocol).iter().filter_map(|deadline| deadline.test(protocol)).collect_vec();
+        sets.extend(self.choices_by(deadlines.iter().chain(&self.equations), tuple));
         sets
     }
 

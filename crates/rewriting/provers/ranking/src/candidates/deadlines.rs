@@ -14,12 +14,11 @@ use paramcheck_rewriting_protocol::model::{
 };
 
 use super::Template;
-use crate::tuning::numbers::MAX_CONSTANT;
 use crate::tuning::sets::MAX_ARITY;
 
 /// An inequality in a step, with one of its numbers that some step increments.
 pub(crate) struct Deadline<'a> {
-    inequality: &'a Expr,
+    pub(crate) inequality: &'a Expr,
     /// The read of that number.
     clock: &'a Expr,
     /// Its variable.
@@ -57,18 +56,21 @@ impl<'a> Deadline<'a> {
         deadlines
     }
 
+    /// Returns the inequality, if it is about few components and no other name.
+    pub(super) fn test(&self, protocol: &Protocol) -> Option<Template> {
+        let names = free_names(self.inequality);
+        let is_narrow = names.len() < MAX_ARITY && names.iter().all(|name| protocol.is_actor(&name.ty));
+        is_narrow.then(|| Template { names, body: self.inequality.clone() })
+    }
+
     /// Returns the sets `clock <= k & P(k)`, in which `P` is the inequality or its negation. At most one of them is finite.
     pub(super) fn sets(&self, protocol: &Protocol) -> Vec<Template> {
-        let mut names = free_names(self.inequality);
-        if names.len() >= MAX_ARITY || !names.iter().all(|name| protocol.is_actor(&name.ty)) {
-            return Vec::new();
-        }
+        let Some(Template { mut names, body: mut test }) = self.test(protocol) else { return Vec::new() };
 
         let mut unused = (0..).map(LocalId::new).filter(|id| !self.inequality.uses(slice::from_ref(id)));
         let id = unused.next().expect("an expression has finitely many names");
         let member = Local { id, name: String::new(), ty: self.clock.ty.domain.clone().into() };
         let is_ahead = compare(self.clock.clone(), Comparison::AtMost, value(&member));
-        let mut test = self.inequality.clone();
         replace(&mut test, self.clock, &value(&member));
         names.push(member);
 
@@ -80,19 +82,6 @@ impl<'a> Deadline<'a> {
             });
         }
         sets
-    }
-
-    /// Returns a constant of the inequality that no sample reaches.
-    pub(crate) fn large_constant(&self) -> Option<i64> {
-        let mut large = None;
-        self.inequality.visit(&mut |part| {
-            if let ExprKind::Constant(value) = part.kind
-                && value.unsigned_abs() > MAX_CONSTANT as u64
-            {
-                large = Some(value.abs());
-            }
-        });
-        large
     }
 
     /// Whether the inequality has a third stored number, besides a clock and a start. The theory cannot compare those.

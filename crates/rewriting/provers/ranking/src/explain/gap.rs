@@ -16,6 +16,7 @@ use crate::Gap;
 use crate::candidates::Candidates;
 use crate::candidates::deadlines::Deadline;
 use crate::examples::{Example, Examples, Role};
+use crate::tuning::numbers::MAX_CONSTANT;
 
 /// Says which part of a proof is missing.
 pub fn summary(monitor: &Monitor, gap: &Gap) -> String {
@@ -48,7 +49,7 @@ pub fn summary(monitor: &Monitor, gap: &Gap) -> String {
                 .helpful
                 .iter()
                 .filter_map(|lemma| fair_name(monitor, &argument.lemmas[*lemma].claim));
-            format!("the steps that help may all be disabled: {}", listed(helpful, "and"))
+            format!("there may be no step of {} that helps", listed(helpful, "or"))
         }
     };
 
@@ -238,33 +239,53 @@ fn known_limit(monitor: &Monitor, gap: &Gap) -> Option<String> {
         Gap::Blocked(_) | Gap::Unsupported(_) | Gap::Stopped(_) => return None,
     };
 
-    for deadline in Deadline::all(protocol) {
-        if !deadline.ticks.iter().any(|tick| steps.contains(tick)) {
-            continue;
-        }
-        let clock = &protocol.variables[deadline.variable].name;
-        if let Some(constant) = deadline.large_constant() {
-            return Some(format!(
-                "`{clock}` is compared with the constant {constant}, which small instances do not reach; declare it as a \
-                 `param`, as in `param LIMIT; assume LIMIT >= {constant};`"
-            ));
-        } else if deadline.has_variable_duration(protocol) {
-            return Some(format!(
-                "`{clock}` is compared with a duration that is a variable; store the deadline instead, as in \
-                 `due := {clock} + delay;` and `when {clock} >= due`"
-            ));
+    // A step that stores a large number is cut in the samples, so that no wait may begin there.
+    let bodies = protocol.value_sorts.ideal.as_deref()?;
+    let mut advice = None;
+    if matches!(gap, Gap::Enabledness(argument) if argument.helpful.is_empty()) {
+        for body in bodies {
+            body.visit(&mut |part| advice = advice.take().or_else(|| large_constant(protocol, part)));
         }
     }
 
-    let bodies = protocol.value_sorts.ideal.as_deref().filter(|_| matches!(gap, Gap::Cycle(..)))?;
-    let mut blocks = protocol
-        .actions
-        .indices()
-        .filter(|id| steps.contains(&id.index()))
-        .map(|id| &bodies[id.index()].block);
-    let text = "`tail` moves all messages of a queue, so no set of positions follows one; write the queue as a log that \
-                only grows, with the position of its next message";
-    blocks.any(|block| shifts_cells(protocol, block)).then(|| text.to_owned())
+    for deadline in Deadline::all(protocol) {
+        if deadline.ticks.iter().any(|tick| steps.contains(tick)) {
+            deadline
+                .inequality
+                .visit(&mut |part| advice = advice.take().or_else(|| large_constant(protocol, part)));
+            advice = advice.or_else(|| variable_duration(protocol, &deadline));
+        }
+    }
+
+    let repeating = protocol.actions.indices().filter(|id| steps.contains(&id.index()));
+    let mut blocks = repeating.map(|id| &bodies[id.index()].block);
+    if advice.is_none() && matches!(gap, Gap::Cycle(..)) && blocks.any(|block| shifts_cells(protocol, block))
+    {
+        let text = "`tail` moves all messages of a queue, so no set of positions follows one; write the queue as a log \
+                    that only grows, with the position of its next message";
+        return Some(text.to_owned());
+    }
+    advice
+}
+
+/// Returns the advice for an expression, if it is a natural number that no sample reaches.
+fn large_constant(protocol: &Protocol, expression: &Expr) -> Option<String> {
+    let ExprKind::Constant(value) = expression.kind else { return None };
+    let is_large = protocol.natural(&expression.ty).is_some() && value > MAX_CONSTANT as i64;
+    is_large.then(|| {
+        format!("small instances do not reach the constant {value}; declare it as a `param`, so that the proof covers every value")
+    })
+}
+
+/// Returns the advice for a deadline, if its duration is a variable.
+fn variable_duration(protocol: &Protocol, deadline: &Deadline<'_>) -> Option<String> {
+    let clock = &protocol.variables[deadline.variable].name;
+    deadline.has_variable_duration(protocol).then(|| {
+        format!(
+            "`{clock}` is compared with a duration that is a variable; store the deadline instead, as in \
+             `due := {clock} + delay;` and `when {clock} >= due`"
+        )
+    })
 }
 
 /// Whether a block copies a cell of a sequence to another position, as `tail` does.
