@@ -142,19 +142,25 @@ fn start<'a>(protocol: &'a Protocol, id: VariableId, brackets: Brackets<'a>) -> 
 
 /// Returns the declared variables that some step assigns. The arrow of a self-loop is no assignment.
 pub fn assigned_variables(protocol: &Protocol) -> BTreeSet<VariableId> {
+    let is_loop = |arrow: &Arrow| arrow.from.iter().all(|from| Some(*from) == arrow.to);
+    assigned_except(protocol, |arrow, id| is_loop(arrow) && protocol.is_state(id))
+}
+
+/// Like [`assigned_variables`], without the assignments of a transition to its own variables that pass `is_ignored`.
+pub(crate) fn assigned_except(
+    protocol: &Protocol,
+    is_ignored: impl Fn(&Arrow, VariableId) -> bool,
+) -> BTreeSet<VariableId> {
     let of_actions = protocol.actions.iter().map(|action| action.arrow.as_ref());
     let of_ports = protocol.port_transitions.iter().map(|transition| Some(&transition.arrow));
 
     let mut assigned = BTreeSet::new();
     for (arrow, body) in of_actions.chain(of_ports).zip_eq(protocol.bodies()) {
-        let is_loop = |arrow: &Arrow| arrow.from.iter().all(|from| Some(*from) == arrow.to);
-        let keeps_state = |place: &Place| {
-            let is_own = place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
-            arrow.is_some_and(is_loop) && protocol.is_state(place.variable) && is_own
-        };
+        let is_own =
+            |place: &Place| place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
         Statement::visit(&body.block, &mut |statement| {
             if let Statement::Assign { place, .. } = statement
-                && !keeps_state(place)
+                && !(is_own(place) && arrow.is_some_and(|arrow| is_ignored(arrow, place.variable)))
                 && !protocol.is_history(place.variable)
             {
                 assigned.insert(place.variable);
