@@ -62,6 +62,8 @@ impl Start {
             return Start::declared(protocol).ok_or_else(|| invalid("it is missing"));
         };
 
+        // An instance may be too large only for the steps, which do not matter here.
+        let protocol = &Protocol { actions: Default::default(), ..protocol.clone() };
         let system = &protocol.architecture;
         let tree =
             parse_term(system, &written.instance).map_err(|_| invalid("the model has no such instance"))?;

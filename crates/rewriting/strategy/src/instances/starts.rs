@@ -90,6 +90,10 @@ impl Starts {
 
     /// Searches the least instance that the assumptions allow, and then those of some sizes, until one has an initial state.
     pub(crate) fn find(&mut self, subject: Subject<'_>, sizes: RangeInclusive<usize>, budget: &Budget) {
+        // An instance may be too large only for the steps, which do not matter here.
+        let protocol = &Protocol { actions: Default::default(), ..subject.protocol.clone() };
+        let subject = Subject { protocol, ..subject };
+
         let system = subject.architecture();
         if subject.protocol.parameters.conditions > 0
             && let Some(tree) = least_instance(subject.protocol)
