@@ -6,6 +6,7 @@ use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_protocol::codes::{CONTRADICTORY, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::VariableId;
+use paramcheck_rewriting_strategy::instances::sizes::least_selection;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_text::diagnostic::Diagnostic;
 
@@ -76,10 +77,11 @@ impl RewritingModel {
         }
         if *selection == Selection::Typical {
             let further = Selection::Sizes(1..=selected.sizes().end() + FURTHER_SIZES);
-            if let Admitted::Found(other) =
-                self.admitted(&Selected::new(&self.core.system, &further, budget)?, budget)
-            {
-                return Ok(Selected::One(other));
+            for other in [further].into_iter().chain(least_selection(&self.protocol)) {
+                let candidates = Selected::new(&self.core.system, &other, budget)?;
+                if let Admitted::Found(other) = self.admitted(&candidates, budget) {
+                    return Ok(Selected::One(other));
+                }
             }
         }
         let message =

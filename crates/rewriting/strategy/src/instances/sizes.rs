@@ -9,12 +9,14 @@ use std::rc::Rc;
 
 use itertools::{Itertools, izip};
 use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_interface::Selection;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_rules::rule::{Rule, RuleId};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::{RewritingTree, TreeNode};
 use paramcheck_rewriting_unfolding::enumerate::{smallest_size, smallest_tree};
+use paramcheck_rewriting_unfolding::term::print_term;
 
 /// The largest size that is considered unless the user selects it.
 pub const MAX_SIZE: usize = 1_000;
@@ -210,6 +212,13 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
 /// Returns the instance that comes closest to the least sizes that the assumptions allow, with its initial values.
 pub(crate) fn least_instance(protocol: &Protocol) -> Option<RewritingTree> {
     Some(protocol.architecture.with_initial_values(telling_instances(protocol, 0).first()?))
+}
+
+/// Selects the components of the least instance that the assumptions allow, and leaves the bounds to their defaults.
+pub fn least_selection(protocol: &Protocol) -> Option<Selection> {
+    let system = &protocol.architecture;
+    let tree = least_instance(protocol)?;
+    Some(Selection::Tree(print_term(&system.without_bounds(), &system.strip_bounds(&tree))))
 }
 
 /// Returns a small instance with at least the `required` numbers of components, and its sizes.
