@@ -42,6 +42,7 @@ fn read(path: &str) -> String {
 }
 
 /// Describes the verdicts of a model that are lost. `properties` is as for [`verdicts`].
+#[allow(clippy::print_stderr, reason = "it shows the progress of the slow tests")]
 fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
     let text = read(path);
     let mut expected = verdicts(&text, properties);
