@@ -9,7 +9,7 @@ use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, signature};
 use paramcheck_rewriting_protocol::model::Initial;
 use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+use paramcheck_rewriting_protocol::model::{Expr, Pinned, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
 use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
@@ -146,10 +146,17 @@ impl<'a> Subject<'a> {
 
     /// Whether no values of the parameters satisfy the assumptions in this instance.
     pub fn excludes(self, net: &'a Net, budget: &Budget) -> bool {
-        self.protocol.parameters.conditions > 0
-            && self
-                .represented(net, None, budget)
-                .is_ok_and(|instance| instance.parameter_values().is_empty())
+        if self.protocol.parameters.conditions == 0 {
+            return false;
+        }
+        match self.represented(net, None, budget) {
+            Ok(instance) => instance.parameter_values().is_empty(),
+            // A pinned parameter keeps the least value that the assumptions allow.
+            Err(NotBuilt::TooLarge(_)) if self.protocol.parameters.pinned == Pinned::None => {
+                Subject { protocol: &self.protocol.with_pinned(Pinned::Large), ..self }.excludes(net, budget)
+            }
+            Err(_) => false,
+        }
     }
 
     /// Whether `goal` is `fault`, and holds by the types.
