@@ -282,18 +282,20 @@ fn variable_duration(protocol: &Protocol, deadline: &Deadline<'_>) -> Option<Str
     let clock = &protocol.variables[deadline.variable].name;
     deadline.has_variable_duration(protocol).then(|| {
         format!(
-            "`{clock}` is compared with a duration that is a variable; store the deadline instead, as in \
-             `due := {clock} + delay;` and `when {clock} >= due`"
+            "the provers cannot compare `{clock}` with two other stored numbers, such as a start and a duration; store the \
+             deadline instead, as in `due := {clock} + delay;` and `when {clock} >= due`"
         )
     })
 }
 
-/// Whether a block copies a cell of a sequence to another position, as `tail` does.
+/// Whether a block copies the cells of a sequence to other positions, as `tail` does.
 fn shifts_cells(protocol: &Protocol, block: &[Statement]) -> bool {
     let is_other_cell = |target: &Place, part: &Expr| {
         let ExprKind::Read(source) = &part.kind else { return false };
         let positions = source.indices.last().zip(target.indices.last());
-        source.variable == target.variable && positions.is_some_and(|(from, to)| !is_same(from, to, &[]))
+        source.variable == target.variable
+            && positions
+                .is_some_and(|(from, to)| matches!(to.kind, ExprKind::Local(_)) && !is_same(from, to, &[]))
     };
 
     let mut is_found = false;
