@@ -47,7 +47,7 @@ pub struct Options<'a> {
     pub uses_all_time: bool,
     /// Whether the user has named the properties, rather than taken the default ones. Some notes are only for that case.
     pub has_named_properties: bool,
-    /// Whether the user has left the choice of engines to the default strategy, so that any method may decide a property.
+    /// Whether the user has named no engine, so that any method may decide a property.
     pub is_engine_free: bool,
     /// Whether the caller shows interim results, so that they are worth some work. Verdicts do not depend on it.
     pub shows_interim: bool,

@@ -22,6 +22,8 @@ pub(super) struct Engines<'a> {
     /// group.
     others: Vec<&'static str>,
     options: Options<'a>,
+    /// Whether the default [`strategy`] chooses the engines.
+    has_strategy: bool,
     /// Whether some engine has found a runtime error.
     has_fault: bool,
 }
@@ -42,6 +44,7 @@ impl<'a> Engines<'a> {
             return Err(Failure::invalid("--max-steps applies to fixed sizes", help));
         }
 
+        let options = &Options { is_engine_free: requested.is_empty(), ..*options };
         let available = model.engines();
         if let Some(name) = requested.iter().find(|name| **name != ALL_ENGINES && !available.contains(name)) {
             let possible = available.iter().copied().chain([ALL_ENGINES]);
@@ -62,13 +65,12 @@ impl<'a> Engines<'a> {
         }
         let mut engines = engines.into_iter();
         let first = engines.next().ok_or_else(|| Bug::new("the model has no engine"))?;
+        let has_strategy = requested.is_empty() && strategy::applies(model, options);
         Ok(Engines {
             first,
             others: engines.map(|engine| engine.name).collect(),
-            options: Options {
-                is_engine_free: requested.is_empty() && strategy::applies(model, options),
-                ..*options
-            },
+            options: *options,
+            has_strategy,
             has_fault: false,
         })
     }
@@ -101,8 +103,8 @@ impl<'a> Engines<'a> {
         budget: &Budget,
         report: Report<'_>,
     ) -> Result<Vec<Decided>, Failure> {
-        let Engines { first, others, options, .. } = self;
-        if options.is_engine_free {
+        let Engines { first, others, options, has_strategy, .. } = self;
+        if *has_strategy {
             return strategy::decide(model, group, options, report, |method, options, open, interim| {
                 let name = method.name();
                 Engine { name, checker: model.checker(name, options)? }.decide(model, open, budget, interim)

@@ -135,7 +135,7 @@ pub(crate) fn prove_all_sizes(
     let is_bounded =
         matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Bounded);
     let is_liveness = matches!(model.get(id)?.1, Goal::Temporal(temporal) if temporal.goal().is_some());
-    if !(options.is_engine_free && is_bounded && is_liveness) {
+    if !(options.is_engine_free && model.selected.is_some() && is_bounded && is_liveness) {
         return Ok(());
     }
 
