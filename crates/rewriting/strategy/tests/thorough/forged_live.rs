@@ -141,7 +141,7 @@ fn configurations_cannot_be_strengthened() {
             offer.proof.configurations.iter().take(20).any(|other| {
                 let forged =
                     offer.with(|it| it.proof.configurations.iter_mut().for_each(|own| _ = forge(own, other)));
-                forged.check().is_err_and(|reason| reason.to_string().contains("not closed"))
+                forged.check().is_err_and(|reason| reason.to_string().contains("does not fit rule"))
             })
         });
         assert!(is_caught, "{name}");
