@@ -11,6 +11,7 @@ pub mod hints;
 pub mod names;
 pub(crate) mod notation;
 mod types;
+mod updates;
 pub mod value_sorts;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -334,6 +335,12 @@ pub struct Condition {
 
 #[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 impl Protocol {
+    /// Returns the initial values that atoms give a variable in brackets.
+    pub fn overrides_of(&self, variable: VariableId) -> impl Iterator<Item = &Initial> {
+        let values = self.overrides.iter().flat_map(|atom| &atom.values);
+        values.filter(move |(id, _)| *id == variable).map(|(_, initial)| initial)
+    }
+
     /// Returns the transitions of a component type on a port.
     pub fn transitions_on(
         &self,

@@ -8,7 +8,7 @@ use std::slice;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_lemmas::equations::{guess, is_wide};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Body, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
+    Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::Samples;
@@ -25,31 +25,9 @@ pub struct Equations {
     pub missing: Vec<VariableId>,
 }
 
-/// Whether one of the `bodies` assigns to `variable` a value in which it is an operand of `operator`.
-fn is_updated<'a>(
-    bodies: impl IntoIterator<Item = &'a Body>,
-    variable: VariableId,
-    operator: Arithmetic,
-) -> bool {
-    let is_update = |part: &Expr| {
-        let ExprKind::Arithmetic(used, both) = &part.kind else { return false };
-        *used == operator && both.iter().any(|operand| operand.kind.variable() == Some(variable))
-    };
-
-    let mut is_found = false;
-    for body in bodies {
-        Statement::visit(&body.block, &mut |statement| {
-            if let Statement::Assign { place, value: Some(value) } = statement {
-                is_found |= place.variable == variable && value.contains(&is_update);
-            }
-        });
-    }
-    is_found
-}
-
 /// Whether a step increments a variable of a type `0..#C`, so that only an equation can exclude an overflow.
 pub(crate) fn needs_equation(protocol: &Protocol, counter: VariableId) -> bool {
-    is_updated(protocol.bodies(), counter, Arithmetic::Add)
+    protocol.bodies().any(|body| body.updates(counter, Arithmetic::Add))
 }
 
 /// Whether nothing can be proved about a model until an equation has eliminated one of its counters.
@@ -74,8 +52,8 @@ fn may_count(protocol: &Protocol, variable: VariableId) -> bool {
         });
     }
 
-    let is_incremented = is_updated(bodies, variable, Arithmetic::Add);
-    let is_decremented = is_updated(bodies, variable, Arithmetic::Subtract);
+    let is_incremented = bodies.iter().any(|body| body.updates(variable, Arithmetic::Add));
+    let is_decremented = bodies.iter().any(|body| body.updates(variable, Arithmetic::Subtract));
     (is_decremented || is_incremented && is_tested) && Reduction::can_replace(protocol, variable)
 }
 

@@ -307,8 +307,7 @@ fn check_supported(protocol: &Protocol, equations: &[Equation]) -> Result<(), No
 /// Returns the value that every element of an integer variable has in every initial state.
 fn initial_value(protocol: &Protocol, id: VariableId) -> Result<Expr, NoReduction> {
     let variable = &protocol.variables[id];
-    let is_overridden =
-        protocol.overrides.iter().flat_map(|atom| &atom.values).any(|(variable, _)| *variable == id);
+    let is_overridden = protocol.overrides_of(id).next().is_some();
     match (protocol.counters.initial.get(&id), &variable.initial) {
         (Some(initial), _) if !is_overridden => Ok(initial.value.clone()),
         (None, Initial::OneOf(values)) if !is_overridden && values.len() == 1 => Ok(integer(values[0])),

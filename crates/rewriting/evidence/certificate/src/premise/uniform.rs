@@ -245,9 +245,7 @@ impl<'a> StartSearch<'a> {
         }
 
         // A pattern must suit every atom, since any of them may have created the component.
-        let overrides = protocol.overrides.iter().flat_map(|atom| &atom.values);
-        let overrides = overrides.filter(|(overridden, _)| *overridden == id).map(|(_, initial)| initial);
-        for initial in overrides.chain([&variable.initial]) {
+        for initial in protocol.overrides_of(id).chain([&variable.initial]) {
             patterns.retain(|pattern| pattern.is_allowed_by(initial));
         }
         if let Order::From(atom) = self.order

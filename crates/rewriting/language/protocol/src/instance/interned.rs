@@ -114,9 +114,7 @@ impl Protocol {
             }
         }
 
-        for (variable, _) in self.overrides.iter().flat_map(|brackets| &brackets.values) {
-            collections.remove(variable);
-        }
+        collections.retain(|id, _| self.overrides_of(*id).next().is_none());
         for body in self.bodies() {
             Statement::visit(&body.block, &mut |statement| {
                 if let Statement::Assign { place, value: None } = statement {

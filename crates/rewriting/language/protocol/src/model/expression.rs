@@ -7,6 +7,7 @@
 
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
+use indexmap::IndexMap;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::TypeId;
@@ -356,6 +357,17 @@ impl Expr {
     /// Whether one of `names` occurs in the expression.
     pub fn uses(&self, names: &[LocalId]) -> bool {
         self.contains(&|part| names.iter().any(|name| part.is_local(*name)))
+    }
+
+    /// Returns an occurrence of each name that the expression uses but does not bind, in the order of their first uses.
+    pub fn free_names(&self) -> IndexMap<LocalId, &Expr> {
+        let mut free: IndexMap<_, _> = self.operands().into_iter().flat_map(Expr::free_names).collect();
+        if let ExprKind::Local(id) = self.kind {
+            free.insert(id, self);
+        } else if let Some(bound) = self.kind.bound_name() {
+            free.shift_remove(&bound.id);
+        }
+        free
     }
 
     /// Like [`Expr::operands`], for changing them.

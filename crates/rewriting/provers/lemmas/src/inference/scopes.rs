@@ -299,9 +299,10 @@ impl<'a> Vocabulary<'a> {
         for &expression in expressions {
             let mut shifted = expression.clone();
             shifted.shift_names(binder.names.len());
-            let free = free_names(&shifted);
+            let mut free = shifted.free_names();
+            free.sort_keys();
 
-            let choices = free.values().map(|ty| {
+            let choices = free.values().map(|Expr { ty, .. }| {
                 let zero = is_number(self.protocol, ty).then(|| build::constant(0, ty));
                 binder.operands.iter().filter(|operand| operand.ty == *ty).cloned().chain(zero).collect_vec()
             });
@@ -321,16 +322,6 @@ impl<'a> Vocabulary<'a> {
         MAX_EXPRESSIONS.apply(&mut instances, caps);
         instances
     }
-}
-
-fn free_names(expression: &Expr) -> BTreeMap<LocalId, Type> {
-    let mut free: BTreeMap<_, _> = expression.operands().into_iter().flat_map(free_names).collect();
-    if let ExprKind::Local(id) = expression.kind {
-        free.insert(id, expression.ty.clone());
-    } else if let Some(bound) = expression.kind.bound_name() {
-        free.remove(&bound.id);
-    }
-    free
 }
 
 fn substitute(expression: &mut Expr, values: &BTreeMap<LocalId, Expr>) {

@@ -10,7 +10,7 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::build::{all, compare, having, value};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Body, Expr, ExprKind, Local, LocalId, Protocol, Statement, VariableId, is_same,
+    Arithmetic, Expr, ExprKind, Local, LocalId, Protocol, VariableId, is_same,
 };
 
 use super::Template;
@@ -47,7 +47,8 @@ impl<'a> Deadline<'a> {
         for inequality in inequalities {
             inequality.visit(&mut |clock| {
                 let Some(variable) = stored_number(protocol, clock) else { return };
-                let ticks = bodies.iter().positions(|body| increments(body, variable)).collect_vec();
+                let ticks =
+                    bodies.iter().positions(|body| body.updates(variable, Arithmetic::Add)).collect_vec();
                 if !ticks.is_empty() {
                     deadlines.push(Deadline { inequality, clock, variable, ticks });
                 }
@@ -58,7 +59,11 @@ impl<'a> Deadline<'a> {
 
     /// Returns the inequality, if it is about few components and no other name.
     pub(super) fn test(&self, protocol: &Protocol) -> Option<Template> {
-        let names = free_names(self.inequality);
+        let mut names = Vec::new();
+        for (id, usage) in self.inequality.free_names() {
+            names.push(Local { id, name: String::new(), ty: usage.ty.clone() });
+        }
+
         let is_narrow = names.len() < MAX_ARITY && names.iter().all(|name| protocol.is_actor(&name.ty));
         is_narrow.then(|| Template { names, body: self.inequality.clone() })
     }
@@ -96,36 +101,6 @@ impl<'a> Deadline<'a> {
 fn stored_number(protocol: &Protocol, expression: &Expr) -> Option<VariableId> {
     let ExprKind::Read(place) = &expression.kind else { return None };
     protocol.natural(&expression.ty).map(|_| place.variable)
-}
-
-/// Whether a step assigns `variable` a sum that reads it.
-fn increments(body: &Body, variable: VariableId) -> bool {
-    let is_increment = |part: &Expr| {
-        matches!(part.kind, ExprKind::Arithmetic(Arithmetic::Add, _)) && part.mentions(|id| id == variable)
-    };
-    let mut is_found = false;
-    Statement::visit(&body.block, &mut |statement| {
-        if let Statement::Assign { place, value: Some(value) } = statement {
-            is_found |= place.variable == variable && value.contains(&is_increment);
-        }
-    });
-    is_found
-}
-
-/// Returns the names that an expression uses, but does not bind.
-fn free_names(expression: &Expr) -> Vec<Local> {
-    let mut seen = Vec::new();
-    let mut names = Vec::new();
-    expression.visit(&mut |part| {
-        seen.extend(part.kind.bound_name().map(|bound| bound.id));
-        if let ExprKind::Local(id) = part.kind
-            && !seen.contains(&id)
-        {
-            seen.push(id);
-            names.push(Local { id, name: String::new(), ty: part.ty.clone() });
-        }
-    });
-    names
 }
 
 /// Replaces each occurrence of `old` in an expression.

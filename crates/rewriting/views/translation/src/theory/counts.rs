@@ -15,7 +15,7 @@ use paramcheck_text::source::Span;
 use super::conditions::weight;
 use super::expression::{Cases, Condition, Term, fault, only, when};
 use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, intervals, subsets};
-use paramcheck_rewriting_protocol::model::{Arithmetic, Domain, Expr, ExprKind, Local, LocalId};
+use paramcheck_rewriting_protocol::model::{Arithmetic, Domain, Expr, Local, LocalId};
 
 /// The greatest number of components that quantifiers count.
 pub(super) const MAX_QUANTIFIED: i64 = 3;
@@ -95,22 +95,6 @@ impl Linear {
     }
 }
 
-/// Returns the uses of the local names that `sum` does not bind, one for each name.
-fn free_locals(sum: &Expr) -> Vec<(LocalId, &Expr)> {
-    let mut bound = Vec::new();
-    let mut free = Vec::new();
-    sum.visit(&mut |part| {
-        bound.extend(part.kind.bound_name().map(|local| local.id));
-        if let ExprKind::Local(id) = part.kind
-            && !bound.contains(&id)
-            && !subsets::is_unknown(part)
-        {
-            free.push((id, part));
-        }
-    });
-    free.into_iter().unique_by(|(id, _)| *id).collect()
-}
-
 /// Whether quantifiers should express that a sum is at least `needed`: it is only tested for 0, or no threshold variable
 /// can compare it.
 fn is_small_sum(counts: &[Counted], needed: i64) -> bool {
@@ -143,7 +127,10 @@ impl Translation<'_> {
         } else if body.ty.domain != Domain::Bool {
             return self.unknown_sum(sum, local, body);
         }
-        self.with_anchors(&free_locals(sum), Vec::new(), &|translation, anchors| {
+
+        let free =
+            sum.free_names().into_iter().filter(|(_, usage)| !subsets::is_unknown(usage)).collect_vec();
+        self.with_anchors(&free, Vec::new(), &|translation, anchors| {
             let (binder, mut conditions) =
                 translation.for_each(local, |translation| translation.condition(body))?;
             let (name, sort) = binder.expect("a component has a name");

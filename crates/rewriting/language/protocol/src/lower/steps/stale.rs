@@ -149,11 +149,7 @@ fn discard_unused(protocol: &Protocol, block: &mut Vec<Statement>, used: &mut Fx
         }
 
         for expression in block[position].expressions() {
-            expression.visit(&mut |part| {
-                if let ExprKind::Local(name) = part.kind {
-                    used.insert(name);
-                }
-            });
+            used.extend(expression.free_names().into_keys());
         }
     }
 }
