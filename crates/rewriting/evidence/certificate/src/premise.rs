@@ -7,7 +7,7 @@ mod uniform;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State, signature};
-use paramcheck_rewriting_protocol::model::{Pinned, Protocol};
+use paramcheck_rewriting_protocol::model::{Initial, Pinned, Protocol, Type};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNSET};
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
@@ -62,8 +62,7 @@ impl Start {
             return Start::declared(protocol).ok_or_else(|| invalid("it is missing"));
         };
 
-        // An instance may be too large only for the steps, which do not matter here.
-        let protocol = &Protocol { actions: Default::default(), ..protocol.clone() };
+        let protocol = &initial_part(protocol);
         let system = &protocol.architecture;
         let tree =
             parse_term(system, &written.instance).map_err(|_| invalid("the model has no such instance"))?;
@@ -121,6 +120,22 @@ impl Start {
             Err(Halt::Unset | Halt::Unbound) => unreachable!("every slot has a value"),
         }
     }
+}
+
+/// Returns the part of a protocol that decides which instances have an initial state. Its instances are smaller: it has no
+/// actions, and one element stands for all of an array if they have a fixed initial value that no condition reads.
+pub fn initial_part(protocol: &Protocol) -> Protocol {
+    let mut part = Protocol { actions: Default::default(), ..protocol.clone() };
+    for (id, variable) in protocol.variables.enumerate() {
+        let is_read = protocol.initial.iter().any(|condition| condition.mentions(|other| other == id));
+        let is_fixed = variable.initial != Initial::Any && protocol.overrides_of(id).next().is_none();
+        if is_fixed && !is_read {
+            for index in part.variables[id].indices.iter_mut().filter(|index| protocol.is_actor(index)) {
+                *index = Type::range(0, 0);
+            }
+        }
+    }
+    part
 }
 
 /// Returns the values that a certificate omits. It has those of all parameters, whether or not a search has pinned them.

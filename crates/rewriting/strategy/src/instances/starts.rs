@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_certificate::premise::Start;
+use paramcheck_rewriting_certificate::premise::{Start, initial_part};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{Pinned, Protocol, VariableId};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -90,8 +90,7 @@ impl Starts {
 
     /// Searches the least instance that the assumptions allow, and then those of some sizes, until one has an initial state.
     pub(crate) fn find(&mut self, subject: Subject<'_>, sizes: RangeInclusive<usize>, budget: &Budget) {
-        // An instance may be too large only for the steps, which do not matter here.
-        let protocol = &Protocol { actions: Default::default(), ..subject.protocol.clone() };
+        let protocol = &initial_part(subject.protocol);
         let subject = Subject { protocol, ..subject };
 
         let system = subject.architecture();
