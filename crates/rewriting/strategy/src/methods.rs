@@ -48,7 +48,7 @@ pub(crate) const TABLE: [Row; 15] = [
 ];
 
 /// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
-pub(crate) const PARTS: [&str; 11] = [
+pub(crate) const PARTS: [&str; 13] = [
     "search/exhaustive",
     "probe/ic3",
     "clauses/orders",
@@ -56,7 +56,9 @@ pub(crate) const PARTS: [&str; 11] = [
     "sets/cone",
     "recurrent-sets/control",
     "recurrent-sets/cone",
+    "ranking/deadlines",
     "ranking/draining",
+    "ranking/equations",
     "ranking/lemmas",
     "ranking/orders",
     "ranking/plain",

@@ -30,6 +30,15 @@ use crate::tuning::targets::MAX_TARGET_TESTS;
 /// The condition of the set of all tuples.
 pub(crate) const ALL: &str = "true";
 
+/// The kinds of candidates that are switched off.
+#[derive(Clone, Copy, Default)]
+pub struct Skipped {
+    /// The sets up to a deadline, and the choices on one side of it.
+    pub deadlines: bool,
+    /// The equations between two variables.
+    pub equations: bool,
+}
+
 /// A condition on some components.
 pub(crate) struct Template {
     pub(crate) names: Vec<Local>,
@@ -272,6 +281,7 @@ pub(crate) struct Candidates<'a> {
     targets: Vec<Template>,
     /// The stored natural numbers and lengths.
     numbers: Vec<Template>,
+    deadlines: Vec<Deadline<'a>>,
 }
 
 impl<'a> Candidates<'a> {
@@ -319,7 +329,19 @@ impl<'a> Candidates<'a> {
                 .take(MAX_SETS)
                 .collect(),
             numbers,
+            deadlines: Deadline::all(protocol),
         }
+    }
+
+    /// Removes the kinds of candidates that are switched off.
+    pub(crate) fn without(mut self, skipped: Skipped) -> Self {
+        if skipped.deadlines {
+            self.deadlines.clear();
+        }
+        if skipped.equations {
+            self.equations.clear();
+        }
+        self
     }
 
     fn set(&self, tuple: &[Local], condition: String) -> Set {
@@ -511,8 +533,7 @@ impl<'a> Candidates<'a> {
 
         // A step that tests a deadline in its block helps only on one side of it.
         let protocol = &self.monitor.protocol;
-        let deadlines =
-            Deadline::all(protocol).iter().filter_map(|deadline| deadline.test(protocol)).collect_vec();
+        let deadlines = self.deadlines.iter().filter_map(|deadline| deadline.test(protocol)).collect_vec();
         sets.extend(self.choices_by(deadlines.iter().chain(&self.equations), tuple));
         sets
     }

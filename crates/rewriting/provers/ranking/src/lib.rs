@@ -19,6 +19,7 @@ mod search;
 pub mod tuning;
 mod waits;
 
+pub use candidates::Skipped;
 pub use draining::needless_steps;
 pub use samples::{Graph, Samples};
 pub use search::{Gap, Hints, conjecture, conjecture_draining, examples};

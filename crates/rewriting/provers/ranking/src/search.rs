@@ -28,18 +28,20 @@ use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
 use rustc_hash::FxHashMap;
 
 use self::examples::Examples;
-use crate::candidates::{ALL, Candidates};
+use crate::candidates::{ALL, Candidates, Skipped};
 use crate::explain;
 use crate::samples::Samples;
 use crate::waits::{Members, Move, Point, Table, Waits};
 
-/// The lessons from earlier arguments that were not proved.
+/// What the search has to avoid, mostly because earlier arguments were not proved.
 #[derive(Default)]
 pub struct Hints {
     /// The claims to avoid.
     pub unproved: Vec<EventualClaim>,
     /// Whether to count all actions as helpful that can be, even those that no sample needs.
     pub needs_all_actions: bool,
+    /// The candidates to omit.
+    pub skipped: Skipped,
 }
 
 /// The reason why there is no proof.
@@ -158,7 +160,7 @@ fn with_search<T, E: From<Stop>>(
         granted,
         hints,
         budget,
-        candidates: &Candidates::new(monitor),
+        candidates: &Candidates::new(monitor).without(hints.skipped),
         enabled: monitor.actions.iter().map(|action| waits.table(action.enabled.clone(), 0)).collect(),
         sets: FxHashMap::default(),
         orders: None,

@@ -54,7 +54,7 @@ pub(crate) mod numbers {
 
 /// Equations between two variables.
 ///
-/// Without them, `progress` of `progress/urcu.rws` was not proved at 20a13a27e.
+/// See the note `lost-without` for `ranking/equations`.
 pub(crate) mod equations {
     /// The maximum number of pairs of variables.
     pub(crate) const MAX_EQUATIONS: usize = 100;

@@ -14,7 +14,7 @@ use paramcheck_rewriting_certificate::check::ranking::check_monitors;
 use paramcheck_rewriting_certificate::data::ranking::{Ranking, RankingCertificate};
 use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
-use paramcheck_rewriting_ranking::{Gap, explain};
+use paramcheck_rewriting_ranking::{Gap, Skipped, explain};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
@@ -146,9 +146,15 @@ impl<'s> Search<'s> {
             && (self.kind == Guides::Draining || !task.obstacles.iter().any(is_drained));
 
         let start = if self.kind == Guides::Draining { RankingProver::draining } else { RankingProver::new };
+        let skipped = Skipped {
+            deadlines: problem.tuning.skips("ranking/deadlines"),
+            equations: problem.tuning.skips("ranking/equations"),
+        };
+
         budget.progress.enter(Phase::Proving);
         while let Some(monitor) = self.guide.monitors.get(self.rankings.len()) {
             let prover = self.prover.get_or_insert_with(|| start(monitor, problem.tuning.seed));
+            prover.hints.skipped = skipped;
             let proved = prover.prove(&self.levels[0], Depth::Broad, budget);
             if let Some(tree) = prover.samples.faulty() {
                 problem.seen.borrow_mut().faulty.get_or_insert_with(|| tree.clone());

@@ -7,7 +7,6 @@ use paramcheck_rewriting_protocol::model::build::{compare, constant, value};
 use paramcheck_rewriting_protocol::model::{Local, Type};
 use paramcheck_rewriting_protocol::print::expression::name;
 
-use super::deadlines::Deadline;
 use super::{Candidates, Template, add_name};
 use crate::tuning::numbers::MAX_CONSTANT;
 use crate::tuning::sets::MAX_SETS;
@@ -73,11 +72,11 @@ impl Candidates<'_> {
         sets
     }
 
-    /// Returns the numbers from each clock up to its [`Deadline`].
+    /// Returns the numbers from each clock up to its deadline.
     pub(super) fn deadlines(&self) -> Vec<Set> {
         let protocol = &self.monitor.protocol;
         let mut sets = Vec::new();
-        for template in Deadline::all(protocol).iter().flat_map(|deadline| deadline.sets(protocol)) {
+        for template in self.deadlines.iter().flat_map(|deadline| deadline.sets(protocol)) {
             for (tuple, condition) in self.owned(&template) {
                 sets.push(self.set(&tuple, condition));
             }

@@ -58,7 +58,7 @@ pub struct RankingProver<'a> {
     pub(crate) samples: Samples<'a>,
     /// The names of the invariants that the proof establishes, once there is one.
     pub(crate) invariants: Vec<String>,
-    hints: Hints,
+    pub(crate) hints: Hints,
     restarts: Restarts,
     /// The arguments that have failed, each with the reason.
     failed: Vec<(Argument, Gap)>,
@@ -193,7 +193,7 @@ impl<'a> RankingProver<'a> {
         // The earlier arguments refer to other fair actions.
         if dropped != self.monitor.dropped {
             self.monitor = Cow::Owned(whole.dropping(&dropped).map_err(Gap::Unsupported)?);
-            self.hints = Hints::default();
+            self.hints = Hints { skipped: self.hints.skipped, ..Hints::default() };
             self.failed.clear();
             self.interrupted = None;
             self.blocked = 0;
