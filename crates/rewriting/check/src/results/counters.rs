@@ -5,6 +5,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof};
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::{self as clauses, Outcome};
+use paramcheck_rewriting_lemmas::equations::{MAX_FEATURES, MAX_WIDTH};
 use paramcheck_rewriting_protocol::model::{ExprKind, Protocol, VariableId};
 use paramcheck_rewriting_strategy::task::{CounterGap, Obstacle};
 use paramcheck_rewriting_strategy::views::{Problem, ReducedView};
@@ -102,7 +103,10 @@ pub(crate) fn add_gap<'a, 's>(
 }
 
 fn no_equation(protocol: &Protocol, counter: VariableId) -> String {
-    format!("no count was found that {} equals", words::variable(protocol, counter))
+    let name = words::variable(protocol, counter);
+    format!(
+        "no count was found that {name} equals; a guess combines at most {MAX_WIDTH} out of {MAX_FEATURES} tests"
+    )
 }
 
 /// Returns why the clause engine has stopped, if it has no state to show. Its partial model would list every generated count.

@@ -18,7 +18,8 @@ use paramcheck_rewriting_translation::counters::Equation;
 use paramcheck_rewriting_translation::theory::MAX_VALUES;
 
 use self::features::{Feature, read_text};
-use crate::tuning::conditions::MAX_WIDTH;
+pub use crate::tuning::conditions::MAX_WIDTH;
+pub use crate::tuning::features::MAX_FEATURES;
 
 /// The outcomes of some features for one component.
 type Class = Vec<i64>;

@@ -12,7 +12,7 @@
 /// The equation of `counters/sense.rws` compares a variable of the component with a shared one.
 pub(crate) mod features {
     /// The maximum number of features.
-    pub(crate) const MAX_FEATURES: usize = 20;
+    pub const MAX_FEATURES: usize = 20;
     /// The maximum number of reads from which they are built.
     pub(crate) const MAX_TERMS: usize = 200;
 }
@@ -22,5 +22,5 @@ pub(crate) mod features {
 /// The equation of `counters/election.rws` needs two (8cd56e5c3).
 pub(crate) mod conditions {
     /// The maximum number of features in a condition.
-    pub(crate) const MAX_WIDTH: usize = 3;
+    pub const MAX_WIDTH: usize = 3;
 }
