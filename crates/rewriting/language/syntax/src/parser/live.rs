@@ -204,7 +204,7 @@ fn has_arrow(input: Input<'_>) -> bool {
 }
 
 fn begins_some(input: Input<'_>) -> bool {
-    input.word() == "some" && input.peek_at(1).kind == TokenKind::Name
+    input.word() == "some" && begins_state(input.advance())
 }
 
 /// Whether a modality and a condition come next, possibly after a `forall`.
@@ -275,9 +275,16 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
     Ok((input, Item::Response(response)))
 }
 
-/// Whether `by NAME` comes next.
+/// Whether `by NAME` comes next. If a further name follows, this `by` is a state before its hints.
 fn begins_hints(input: Input<'_>) -> bool {
-    input.at_word("by") && input.peek_at(1).kind == TokenKind::Name
+    input.at_word("by")
+        && input.peek_at(1).kind == TokenKind::Name
+        && input.peek_at(2).kind != TokenKind::Name
+}
+
+/// Whether a name comes next that does not begin the hints.
+fn begins_state(input: Input<'_>) -> bool {
+    input.kind() == TokenKind::Name && !begins_hints(input)
 }
 
 fn is_terminates(input: Input<'_>) -> bool {
@@ -290,7 +297,7 @@ fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
     Form::PREFIXED.into_iter().find_map(|form| {
         let mut words = form.words().split(' ');
         let rest = words.try_fold(input, |rest, word| (rest.word() == word).then(|| rest.advance()))?;
-        (rest.kind() == TokenKind::Name || rest.at(Symbol::Hash)).then_some((rest, form))
+        (begins_state(rest) || rest.at(Symbol::Hash)).then_some((rest, form))
     })
 }
 
@@ -313,7 +320,7 @@ fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
 /// state.
 fn misplaced(input: Input<'_>) -> Option<&'static str> {
     let next = input.advance();
-    let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line && !begins_hints(next))
+    let has_operand = (begins_state(next) && !next.peek().starts_line)
         || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
 
     Some(match input.word() {

@@ -363,3 +363,15 @@ fn conditions_in_other_notations_get_a_hint() {
     // A rule head after a missing formula is not mistaken for a predicate in the formula.
     assert_eq!(codes("error e =\nA() <- B();").len(), 1);
 }
+
+#[test]
+fn a_state_may_be_named_like_a_word_of_its_property() {
+    for form in ["a ~>", "a ~> some", "possible", "possible some", "always eventually", "eventually some"] {
+        for state in ["some", "by", "not"] {
+            for hints in ["", " by h", " by by", " by h, some"] {
+                let text = format!("live l = {form} {state}{hints};\n");
+                assert_eq!(read(&text), text);
+            }
+        }
+    }
+}
