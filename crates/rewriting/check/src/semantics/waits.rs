@@ -98,7 +98,7 @@ impl Explainer<'_> {
         let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
             for &involved in &step.involved {
                 if let Some(known) = candidates.get_mut(&involved.component) {
-                    known.extend(candidate(instance, &step, involved));
+                    known.extend(candidate(instance, &step, involved, stuck));
                 }
             }
             if let (Origin::Action(action), []) = (step.origin, &step.involved[..])
@@ -327,7 +327,12 @@ fn is_eager(step: &Disabled, involved: &Involved) -> bool {
 }
 
 /// Returns `step` as a candidate for the component that is `involved`, unless that is not ready for it.
-fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Option<Candidate> {
+fn candidate(
+    instance: &Instance<'_>,
+    step: &Disabled,
+    involved: Involved,
+    stuck: &[ComponentId],
+) -> Option<Candidate> {
     let Involved { component, readiness, is_changed } = involved;
     if readiness == Readiness::NotReady {
         return None;
@@ -347,8 +352,24 @@ fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Op
     awaited.components.extend(obstacles.iter().flat_map(|obstacle| &obstacle.cause.components));
     awaited.components.remove(&component);
     let needs = obstacles.iter().map(|obstacle| obstacle.need).sorted().dedup().collect();
-    let way = Way { is_passive: readiness == Readiness::Untested, step: seen, needs, awaited };
+    let mut way = Way { is_passive: readiness == Readiness::Untested, step: seen, needs, awaited };
+
+    // A resource waits for its holder, whose own line says what the step needs.
+    if way.is_passive
+        && let Some(holder) = waiting_actor(step).filter(|holder| stuck.contains(holder))
+    {
+        way.needs = vec![Need::Source];
+        way.awaited = Cause { components: BTreeSet::from([holder]), ..Cause::default() };
+    }
     Some(Candidate { way, is_indirect: own.is_some() || !is_changed, distance })
+}
+
+/// Returns the only component that is ready for an action and that it would change, if others keep it from taking the action.
+fn waiting_actor(step: &Disabled) -> Option<ComponentId> {
+    step.origin.action()?;
+    let ready = step.involved.iter().filter(|it| it.readiness == Readiness::Ready && it.is_changed);
+    let actor = ready.exactly_one().ok()?.component;
+    (!step.obstacles[0].cause.components.contains(&actor)).then_some(actor)
 }
 
 /// Selects the ways of one component: the direct ones, if it has a part in any, and for each action the arguments with which
