@@ -95,7 +95,7 @@ impl<V> Space<V> for Interpreted<'_, V> {
         let proof = || Finding { states, by_symmetry, ..Finding::new(Ok(Status::Proved(Proof::Explored))) };
         let finding = match outcome {
             Outcome::Holds => proof(),
-            Outcome::HoldsWithinDepth => Finding::unknown(within_bound(limits.depth.unwrap_or_default())),
+            Outcome::HoldsWithinDepth => Finding::unknown(within_bound()),
             Outcome::Violated(run) => {
                 self.translation.confirm(property, &path(&self.system, run), &budget.for_evidence())?
             }

@@ -7,7 +7,6 @@ use paramcheck_base::limits::{Budget, Outcome};
 use paramcheck_explicit::result::Incomplete;
 use paramcheck_interface::{Assumption, Bug, Detail, Reason, Unknown};
 use paramcheck_program::triple::NotEncoded;
-use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 
 /// The three verdicts, each with its evidence.
@@ -234,9 +233,9 @@ pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
     }
 }
 
-/// The result of a bounded search that finds no counterexample.
-pub fn within_bound(max_steps: usize) -> Unknown {
-    Unknown::new(Reason::Bounded, format!("no counterexample with up to {}", plural(max_steps, "step")))
+/// The result of a bounded search that finds no counterexample. Its scope states the bound.
+pub fn within_bound() -> Unknown {
+    Unknown::new(Reason::Bounded, "no counterexample among these runs")
 }
 
 /// The result for a property that has no meaning on bounded runs.

@@ -137,6 +137,8 @@ fn reviewed<V>(mut finding: Finding<V>, program: &Sequential<'_, V>, budget: &Bu
 
 /// Withdraws a proof that covers bounded runs only.
 pub fn bounded<V>(finding: Finding<V>, max_steps: Option<usize>) -> Finding<V> {
-    let Some(max_steps) = max_steps.filter(|_| finding.is_proved()) else { return finding };
-    Finding { status: Ok(Status::Unknown(within_bound(max_steps))), ..finding }
+    if max_steps.is_none() || !finding.is_proved() {
+        return finding;
+    }
+    Finding { status: Ok(Status::Unknown(within_bound())), ..finding }
 }

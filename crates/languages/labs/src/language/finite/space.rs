@@ -100,7 +100,7 @@ impl Space for Searches<'_> {
             Outcome::Holds(states) => {
                 Finding { states: states as usize, ..Finding::new(Ok(Status::Proved(Proof::Explored))) }
             }
-            Outcome::Within(_) => Finding::unknown(within_bound(limits.depth.unwrap_or_default())),
+            Outcome::Within(_) => Finding::unknown(within_bound()),
             Outcome::Unknown(reason) => Finding::unknown(incomplete(reason, limits.max_states)),
             Outcome::Violated(evidence) => model.confirm(id, evidence, limits.depth, limits.budget)?,
             Outcome::Fault(error, evidence) if evidence.fault.is_none() => {
