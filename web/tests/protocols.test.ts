@@ -183,6 +183,7 @@ scenario("the simulator and the pictures have a number for each independent type
 
     await menu("Reader").selectOption("0");
     await see(page, ".failure", "no instance with 0 Reader and 1 Writer");
+    await see(page, ".size output", "size –");
     await menu("Reader").selectOption("3");
     await see(page, ".size output", "size 5");
   }

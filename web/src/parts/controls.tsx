@@ -41,7 +41,8 @@ export function SizeControl({
     0,
     sizes.findLastIndex((candidate) => candidate <= (size ?? 0)),
   );
-  const text = `size ${size ?? sizes[index]}`;
+  // There is no size while an instance loads, or if the chosen counts have none.
+  const text = `size ${size ?? "–"}`;
   const choose = (index: number) => onSize(sizes[index]!);
   return (
     <div class="size controls">
