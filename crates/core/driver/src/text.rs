@@ -193,6 +193,9 @@ fn relevant_scope(result: &CheckResult) -> Scope {
     let mut scope = result.scope.clone();
     scope.settings.fairness.take_if(|_| !matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
 
+    // A proof also holds if all actions get the named fairness, but a counterexample may not.
+    scope.has_mixed_fairness &= result.verdict() == Verdict::Violated;
+
     // A counterexample within bounds is also one of the unbounded model.
     if result.verdict() == Verdict::Violated {
         scope.bounds.clear();
@@ -229,6 +232,7 @@ fn qualifications(scope: &Scope) -> Vec<String> {
     );
     parts.extend(settings.fairness.map(|fairness| match fairness {
         Fairness::None => "without fairness".to_owned(),
+        _ if scope.has_mixed_fairness => "under the declared fairness".to_owned(),
         other => format!("under {} fairness", other.name()),
     }));
     parts.extend(settings.options.iter().map(|(name, value)| match value.as_str() {

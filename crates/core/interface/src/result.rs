@@ -177,6 +177,9 @@ pub struct Scope {
     /// suffice.
     #[serde(flatten)]
     pub settings: Settings,
+    /// Whether some actions have less fairness than the settings name. That affects only the wording.
+    #[serde(skip)]
+    pub has_mixed_fairness: bool,
     /// The maximum length of the runs in steps, if they are bounded.
     pub max_steps: Option<usize>,
     /// The unverified assumption on which a proof depends, if any.
@@ -261,6 +264,7 @@ impl Scope {
         Scope {
             extent,
             settings: settings.clone(),
+            has_mixed_fairness: false,
             max_steps: None,
             assumption: None,
             symbolic: None,

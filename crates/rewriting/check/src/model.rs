@@ -208,17 +208,21 @@ impl RewritingModel {
     pub(crate) fn result(&self, property: &Property, goal: &Goal, status: Status) -> CheckResult {
         let mut scope = relevant_scope(self.scope(), property);
         if let Goal::Temporal(temporal) = goal {
-            scope.settings.fairness = self.stated_fairness(temporal);
+            self.state_fairness(temporal, &mut scope);
         }
         CheckResult::new(property.clone(), scope, status)
     }
 
-    /// The fairness that the scope of a result states.
-    pub(crate) fn stated_fairness(&self, temporal: &Temporal) -> Option<Level> {
-        self.level_of(temporal, &self.subject().assumption(temporal))
+    /// Records the granted fairness in the scope of a result.
+    pub(crate) fn state_fairness(&self, temporal: &Temporal, scope: &mut Scope) {
+        let assumption = self.subject().assumption(temporal);
+        scope.settings.fairness = self.level_of(temporal, &assumption);
+        if let Assumption::PerAction(granted) = &assumption {
+            scope.has_mixed_fairness = *granted != granted.throughout(strongest(granted));
+        }
     }
 
-    /// Like [`Self::stated_fairness`], for a result under `assumption`.
+    /// The fairness level that a result under `assumption` states: the strongest that any action has.
     pub(crate) fn level_of(&self, temporal: &Temporal, assumption: &Assumption) -> Option<Level> {
         match (temporal, assumption) {
             _ if temporal.is_possibility() => None,

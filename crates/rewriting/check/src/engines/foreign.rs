@@ -60,7 +60,7 @@ impl Foreign<'_> {
             let mut scope = relevant_scope(model.scope(), property);
             scope.max_steps = self.options.max_steps;
             if let Goal::Temporal(temporal) = goal {
-                scope.settings.fairness = model.stated_fairness(temporal);
+                model.state_fairness(temporal, &mut scope);
             }
             // A proof is not a verdict yet, so it must not be recorded.
             let detached = Budget { progress: Progress::default(), ..budget.clone() };

@@ -141,7 +141,7 @@ pub(crate) fn conclude(
             false => "runs may exceed the bounds",
         };
         let text = format!("not proved, because {cause}; no counterexample was found");
-        result.scope.settings.fairness = model.stated_fairness(temporal);
+        model.state_fairness(temporal, &mut result.scope);
         let mut result = withdrawn(result, Unknown::new(Reason::Bounded, text));
         if temporal.goal().is_some() {
             let command = vec!["check".to_owned(), "--property".to_owned(), model.request(property)];

@@ -76,7 +76,7 @@ pub(crate) fn refuted(
     if let (Temporal::LocalDeadlock(local), Some(stuck)) = (temporal, &trace.stuck) {
         remarks.extend(final_suggestions(instance, local, [&first, &last], stuck));
     }
-    scope.settings.fairness = model.stated_fairness(temporal);
+    model.state_fairness(temporal, &mut scope);
     let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };
     Ok(Refuted { result, blames_declaration })
 }
