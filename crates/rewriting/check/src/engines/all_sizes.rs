@@ -170,7 +170,7 @@ impl AllSizes<'_> {
         if is_by_mona && matches!(task.goal, Goal::Temporal(temporal) if temporal.goal().is_some()) {
             result.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
         }
-        result.details.extend(words::smallest(&model.core.system));
+        result.details.extend(words::smallest(&model.protocol));
         if is_on_nets {
             let formulas = task.queries.iter().map(|query| proofs::formula(&task.property.name, query));
             result.details.extend(formulas);
