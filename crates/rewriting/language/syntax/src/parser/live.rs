@@ -222,7 +222,7 @@ fn has_modality(input: Input<'_>) -> bool {
 
     // The other modalities also take a list of states, unless an operator follows it.
     let is_list = list(operand, states).is_ok_and(|(rest, _)| {
-        rest.is_at_end() || matches!(rest.word(), ";" | "~>") || begins_hints(rest) || begins_item(rest)
+        rest.is_at_end() || matches!(rest.word(), ";" | "~>" | "by") || begins_item(rest)
     });
     !is_list && expression(operand).is_ok()
 }

@@ -375,3 +375,12 @@ fn a_state_may_be_named_like_a_word_of_its_property() {
         }
     }
 }
+
+#[test]
+fn a_missing_semicolon_after_hints_is_repaired() {
+    for form in ["a ~> b", "possible a", "possible a, b", "always eventually a, b"] {
+        let next = "live m = a ~> b;";
+        let text = format!("live l = {form} by h\n{next}");
+        repaired(&text, &["E0111"], &format!("live l = {form} by h;\n{next}"));
+    }
+}
