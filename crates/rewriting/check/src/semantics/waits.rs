@@ -42,13 +42,15 @@ struct Way {
     needs: Vec<Need>,
     /// The cause of the unmet `needs`, without the component itself.
     awaited: Cause,
+    /// For a passive way, the component that would take the step.
+    holder: Option<ComponentId>,
 }
 
 impl Way {
     /// Returns the way of an action that involves no component, and that has an unmet need of shared variables.
     fn of_shared(&(action, need): &(ActionId, Need)) -> Way {
         let awaited = Cause { is_shared: true, ..Cause::default() };
-        Way { is_passive: true, step: Move::Action(action), needs: vec![need], awaited }
+        Way { is_passive: true, step: Move::Action(action), needs: vec![need], awaited, holder: None }
     }
 
     /// Whether the step stays disabled until `component` changes.
@@ -98,7 +100,7 @@ impl Explainer<'_> {
         let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
             for &involved in &step.involved {
                 if let Some(known) = candidates.get_mut(&involved.component) {
-                    known.extend(candidate(instance, &step, involved, stuck));
+                    known.extend(candidate(instance, &step, involved));
                 }
             }
             if let (Origin::Action(action), []) = (step.origin, &step.involved[..])
@@ -109,7 +111,7 @@ impl Explainer<'_> {
         })?;
 
         let ways: Ways = candidates.into_iter().map(|(id, all)| (id, best(&all))).collect();
-        let mut ways = without_circular(&ways);
+        let mut ways = via_holders(&without_circular(&ways));
         for (&id, own) in ways.iter_mut().filter(|(_, own)| own.is_empty()) {
             let is_relevant = |action| assigns_by_reference(instance.protocol, action, instance.type_of(id));
             own.extend(of_shared.iter().filter(|(action, _)| is_relevant(*action)).map(Way::of_shared));
@@ -327,12 +329,7 @@ fn is_eager(step: &Disabled, involved: &Involved) -> bool {
 }
 
 /// Returns `step` as a candidate for the component that is `involved`, unless that is not ready for it.
-fn candidate(
-    instance: &Instance<'_>,
-    step: &Disabled,
-    involved: Involved,
-    stuck: &[ComponentId],
-) -> Option<Candidate> {
+fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Option<Candidate> {
     let Involved { component, readiness, is_changed } = involved;
     if readiness == Readiness::NotReady {
         return None;
@@ -352,15 +349,9 @@ fn candidate(
     awaited.components.extend(obstacles.iter().flat_map(|obstacle| &obstacle.cause.components));
     awaited.components.remove(&component);
     let needs = obstacles.iter().map(|obstacle| obstacle.need).sorted().dedup().collect();
-    let mut way = Way { is_passive: readiness == Readiness::Untested, step: seen, needs, awaited };
-
-    // A resource waits for its holder, whose own line says what the step needs.
-    if way.is_passive
-        && let Some(holder) = waiting_actor(step).filter(|holder| stuck.contains(holder))
-    {
-        way.needs = vec![Need::Source];
-        way.awaited = Cause { components: BTreeSet::from([holder]), ..Cause::default() };
-    }
+    let is_passive = readiness == Readiness::Untested;
+    let way =
+        Way { is_passive, step: seen, needs, awaited, holder: waiting_actor(step).filter(|_| is_passive) };
     Some(Candidate { way, is_indirect: own.is_some() || !is_changed, distance })
 }
 
@@ -405,6 +396,20 @@ fn without_circular(ways: &Ways) -> Ways {
         kept.insert(id, own.iter().filter(|way| !is_misleading(way)).cloned().collect());
     }
     kept
+}
+
+/// Lets a resource wait for its holder, if it would otherwise repeat the holder's line.
+fn via_holders(ways: &Ways) -> Ways {
+    let mut changed = ways.clone();
+    for way in changed.values_mut().flatten() {
+        let Some(holder) = way.holder.take() else { continue };
+        let repeated = Way { is_passive: false, ..way.clone() };
+        if ways.get(&holder).is_some_and(|theirs| theirs.contains(&repeated)) {
+            way.needs = vec![Need::Source];
+            way.awaited = Cause { components: BTreeSet::from([holder]), ..Cause::default() };
+        }
+    }
+    changed
 }
 
 /// Merges the sorted ways that differ only in the component that they wait for.
