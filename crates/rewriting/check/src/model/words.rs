@@ -9,7 +9,6 @@ use paramcheck_rewriting_rules::quantified_interaction::print::print_interaction
 use paramcheck_rewriting_rules::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::sizes::least_instance;
 use paramcheck_rewriting_translation::expansion::LiveExpansion;
 use paramcheck_rewriting_unfolding::enumerate::smallest_tree;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Marking, Net, NetTransition};
@@ -93,12 +92,11 @@ pub(crate) fn moves(system: &System, net: &Net, step: &NetTransition) -> String 
     moves.join(", ")
 }
 
-/// The detail that reports the smallest instance that the assumptions allow. Its tree is omitted if it is too long to read.
+/// The detail that reports the smallest instance, unless assumptions may exclude it. Its tree is omitted if it is too long
+/// to read.
 pub(crate) fn smallest(protocol: &Protocol) -> Option<Detail> {
     let system = &protocol.architecture;
-    let has_assumptions = protocol.parameters.conditions > 0;
-    let tree = &if has_assumptions { least_instance(protocol)? } else { smallest_tree(system)? };
-
+    let tree = &smallest_tree(system).filter(|_| protocol.parameters.conditions == 0)?;
     let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
     let text = [sizes::of_tree(system, tree)].iter().chain(&term).join(", ");
     Some(

@@ -210,7 +210,7 @@ pub(crate) fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<Rewrit
 }
 
 /// Returns the instance that comes closest to the least sizes that the assumptions allow, with its initial values.
-pub fn least_instance(protocol: &Protocol) -> Option<RewritingTree> {
+pub(crate) fn least_instance(protocol: &Protocol) -> Option<RewritingTree> {
     Some(protocol.architecture.with_initial_values(telling_instances(protocol, 0).first()?))
 }
 
