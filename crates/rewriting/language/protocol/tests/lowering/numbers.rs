@@ -22,7 +22,7 @@ fn a_fault_that_needs_a_parameter_beyond_the_bound_makes_a_state_open() {
 fn slow_an_exponential_encoding_is_rejected() {
     let nested = |open: &str, close: &str| format!("x := {}y{};", open.repeat(18), close.repeat(18));
     let lets: String = (0..40).map(|n| format!("let v{} = max(v{n}, v{n} + 1);", n + 1)).collect();
-    for block in [nested("s[", "]"), nested("a[", " + 1]"), format!("let v0 = x; {lets}")] {
+    for block in [nested("s[", "]"), nested("a[", " + 1]"), format!("let v0 = x; {lets} x := v40;")] {
         let lowered = load(&format!("{MODEL} action f() {{ {block} }}"));
         assert!(lowered.diagnostics[0].message.contains("too"), "{block}");
     }
