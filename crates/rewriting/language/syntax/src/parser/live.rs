@@ -283,7 +283,7 @@ fn begins_hints(input: Input<'_>) -> bool {
 }
 
 /// Whether a name comes next that does not begin the hints.
-fn begins_state(input: Input<'_>) -> bool {
+pub(super) fn begins_state(input: Input<'_>) -> bool {
     input.kind() == TokenKind::Name && !begins_hints(input)
 }
 

@@ -144,7 +144,7 @@ fn with_port(input: Input<'_>, written: WsksName, word: &str) -> (Ident, Option<
 
 /// Whether an arrangement comes next, possibly a malformed one.
 pub(super) fn begins_arrangement(input: Input<'_>) -> bool {
-    if input.word() != "some" || input.peek_at(1).kind != TokenKind::Name {
+    if input.word() != "some" || !super::live::begins_state(input.advance()) {
         return false;
     }
     let after = input.advance().advance();

@@ -368,11 +368,16 @@ fn conditions_in_other_notations_get_a_hint() {
 fn a_state_may_be_named_like_a_word_of_its_property() {
     for form in ["a ~>", "a ~> some", "possible", "possible some", "always eventually", "eventually some"] {
         for state in ["some", "by", "not"] {
-            for hints in ["", " by h", " by by", " by h, some"] {
+            for hints in ["", " by h", " by by", " by left", " by above, some"] {
                 let text = format!("live l = {form} {state}{hints};\n");
                 assert_eq!(read(&text), text);
             }
         }
+    }
+
+    for relation in ["left of", "above"] {
+        let text = format!("error e = some by {relation} some by;\n");
+        assert_eq!(read(&text), text);
     }
 }
 
