@@ -13,7 +13,7 @@ use crate::state::{State, SyntaxInterpreter};
 use crate::value::canonical;
 
 /// The result of a breadth-first search through the states that fit the bounds of an instance.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Exploration {
     /// The number of states that were found.
     pub states: usize,
@@ -22,6 +22,8 @@ pub struct Exploration {
     /// The safety properties that some state violates. A state whose steps all exceed the bounds is no deadlock. Blocks
     /// run in order, and reading an assigned variable does not count as a runtime error.
     pub violated: BTreeSet<String>,
+    /// Whether some step reads a variable that it has assigned. The language allows a runtime error then.
+    pub reads_assigned: bool,
 }
 
 impl Lowering<'_> {
@@ -44,16 +46,16 @@ fn search<'a>(
 ) -> Outcome<Exploration> {
     let mut seen: BTreeSet<_> = interpreter.initial_states()?.into_iter().map(canonical).collect();
     let mut open: VecDeque<_> = seen.iter().cloned().collect();
-    let mut violated = BTreeSet::new();
+    let mut found = Exploration::default();
     let mut evaluated = 0;
 
     for _ in 0..max_states {
         let Some(state) = open.pop_front() else { break };
-        let Ok(targets) = evaluate(interpreter, properties, &state, &mut violated) else { continue };
+        let Ok(targets) = evaluate(interpreter, properties, &state, &mut found) else { continue };
         evaluated += 1;
         open.extend(targets.into_iter().map(canonical).filter(|target| seen.insert(target.clone())));
     }
-    Ok(Exploration { states: seen.len(), is_complete: evaluated == seen.len(), violated })
+    Ok(Exploration { states: seen.len(), is_complete: evaluated == seen.len(), ..found })
 }
 
 /// Records the properties that `state` violates, and returns its successors.
@@ -61,18 +63,20 @@ fn evaluate<'a>(
     interpreter: &SyntaxInterpreter<'a>,
     properties: &BTreeMap<&'a str, &Goal>,
     state: &State<'a>,
-    violated: &mut BTreeSet<String>,
+    found: &mut Exploration,
 ) -> Outcome<Vec<State<'a>>> {
     let steps = interpreter.steps(state, 0)?;
+    found.reads_assigned |= steps.iter().any(|step| step.reads_assigned);
+
     for (&name, goal) in properties {
         let is_new_violation = match goal {
-            _ if violated.contains(name) => false,
+            _ if found.violated.contains(name) => false,
             Goal::Safety(Violation::Fault) => steps.iter().any(|step| step.targets.is_none()),
             Goal::Safety(Violation::Condition(_)) => Scope::new(interpreter, state, None).violates(name)?,
             Goal::Temporal(_) => false,
         };
         if is_new_violation {
-            violated.insert(name.to_owned());
+            found.violated.insert(name.to_owned());
         }
     }
     Ok(steps.into_iter().filter_map(|step| step.targets).flatten().collect())
