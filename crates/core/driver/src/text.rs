@@ -114,7 +114,7 @@ pub fn verdict_line(result: &CheckResult, color: bool) -> String {
 /// Like [`verdict_line`], but indented and wrapped. Continuation lines are aligned with the claim.
 fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
     let margins = Margins { indent: CLAIM_INDENT, width: style.width };
-    let claim = printable::escape(&claim_below_heading(result));
+    let claim = printable::escape(&claim(result));
     let method = format!("({}", printable::escape(&method(result)));
     let time = format!("{:TIME_WIDTH$}", time(result.elapsed) + ")");
     let evidence = format!(" {method}{time}");
@@ -170,19 +170,6 @@ pub fn claim(result: &CheckResult) -> String {
     }
 }
 
-/// Like [`claim`], but an unknown result does not repeat the bounded instances that the heading names.
-fn claim_below_heading(result: &CheckResult) -> String {
-    let is_bounded = result.scope.bounds.iter().any(|bound| bound.max.is_some());
-    let unknown = match &result.status {
-        Status::Unknown { unknown } if is_bounded => unknown,
-        _ => return claim(result),
-    };
-
-    let mut parts = vec![result.property.name.clone()];
-    parts.extend(qualifications(&relevant_scope(result)));
-    format!("{}: {}", parts.join(", "), unknown.text)
-}
-
 /// Formats the scope of a result as a phrase, without the parts that do not restrict its claim.
 pub fn claimed_scope(result: &CheckResult) -> String {
     scope(&relevant_scope(result))
@@ -218,15 +205,9 @@ fn scope(scope: &Scope) -> String {
         Extent::System => settings.parameters.is_empty().then(|| "in this system".to_owned()),
     };
     let mut parts = Vec::from_iter(extent.map(|extent| extent + &symbolic(scope)));
-    parts.extend(qualifications(scope));
-    parts.join(", ")
-}
 
-/// Formats the parts of a scope that follow its extent.
-fn qualifications(scope: &Scope) -> Vec<String> {
-    let settings = &scope.settings;
     let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
-    let mut parts = Vec::from_iter((!parameters.is_empty()).then(|| format!("with {parameters}")));
+    parts.extend((!parameters.is_empty()).then(|| format!("with {parameters}")));
     parts.extend(
         (settings.schedule != Schedule::Any).then(|| format!("scheduled {}", settings.schedule.name())),
     );
@@ -241,7 +222,7 @@ fn qualifications(scope: &Scope) -> Vec<String> {
     }));
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
     parts.extend(scope.assumption.map(|assumed| assumption(assumed).to_owned()));
-    parts
+    parts.join(", ")
 }
 
 /// Formats the extent of a result about a model with infinite types.
