@@ -221,10 +221,14 @@ fn has_modality(input: Input<'_>) -> bool {
     }
 
     // The other modalities also take a list of states, unless an operator follows it.
-    let is_list = list(operand, states).is_ok_and(|(rest, _)| {
-        rest.is_at_end() || matches!(rest.word(), ";" | "~>" | "by") || begins_item(rest)
-    });
+    let is_list = list(operand, states).is_ok_and(|(rest, _)| ends_list(rest));
     !is_list && expression(operand).is_ok()
+}
+
+/// Whether the next tokens may follow a list of states. A variable named `by` continues a condition instead.
+fn ends_list(input: Input<'_>) -> bool {
+    let rest = if input.at_word("by") { input.advance().advance() } else { input };
+    rest.is_at_end() || matches!(rest.word(), ";" | "~>" | ",") || begins_item(rest)
 }
 
 /// Skips the modality `eventually`, `always eventually` or `possible`, if it comes next and a condition may follow it.

@@ -389,3 +389,17 @@ fn a_missing_semicolon_after_hints_is_repaired() {
         repaired(&text, &["E0111"], &format!("live l = {form} by h;\n{next}"));
     }
 }
+
+#[test]
+fn a_condition_may_begin_with_a_variable_named_by() {
+    let conditions =
+        ["exists by in P: by.x", "forall by in P: by.x", "if by then a else b", "if by then (a | b) else c"];
+    for modality in ["possible", "eventually", "always eventually"] {
+        for condition in conditions {
+            for hints in ["", " by h"] {
+                let text = format!("live l = {modality} {condition}{hints};\n");
+                assert_eq!(codes(&text), [""; 0], "{text}");
+            }
+        }
+    }
+}
