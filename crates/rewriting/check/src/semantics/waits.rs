@@ -111,7 +111,7 @@ impl Explainer<'_> {
         })?;
 
         let ways: Ways = candidates.into_iter().map(|(id, all)| (id, best(&all))).collect();
-        let mut ways = via_holders(&without_circular(&ways));
+        let mut ways = without_circular(&via_holders(&ways));
         for (&id, own) in ways.iter_mut().filter(|(_, own)| own.is_empty()) {
             let is_relevant = |action| assigns_by_reference(instance.protocol, action, instance.type_of(id));
             own.extend(of_shared.iter().filter(|(action, _)| is_relevant(*action)).map(Way::of_shared));
@@ -408,6 +408,12 @@ fn via_holders(ways: &Ways) -> Ways {
             way.needs = vec![Need::Source];
             way.awaited = Cause { components: BTreeSet::from([holder]), ..Cause::default() };
         }
+    }
+
+    // Some ways may have differed only in their holders.
+    for own in changed.values_mut() {
+        own.sort();
+        own.dedup();
     }
     changed
 }
