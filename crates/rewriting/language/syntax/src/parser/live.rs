@@ -221,7 +221,7 @@ fn has_modality(input: Input<'_>) -> bool {
     }
 
     // The other modalities also take a list of states, unless an operator follows it.
-    let is_list = list(operand, states).is_ok_and(|(rest, _)| ends_list(rest));
+    let is_list = list(operand, states).is_ok_and(|(rest, listed)| listed.len() > 1 || ends_list(rest));
     !is_list && expression(operand).is_ok()
 }
 

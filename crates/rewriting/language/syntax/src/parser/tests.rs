@@ -391,6 +391,13 @@ fn a_missing_semicolon_after_hints_is_repaired() {
 }
 
 #[test]
+fn a_mistake_in_the_hints_is_not_blamed_on_the_states() {
+    for (hints, code) in [("h h", "E0114"), ("", "E0110")] {
+        assert_eq!(codes(&format!("live l = possible a, b by {hints};")), [code]);
+    }
+}
+
+#[test]
 fn a_condition_may_begin_with_a_variable_named_by() {
     let conditions =
         ["exists by in P: by.x", "forall by in P: by.x", "if by then a else b", "if by then (a | b) else c"];
