@@ -111,7 +111,7 @@ impl Explainer<'_> {
         })?;
 
         let ways: Ways = candidates.into_iter().map(|(id, all)| (id, best(&all))).collect();
-        let mut ways = without_circular(&via_holders(&ways));
+        let mut ways = via_holders(&self.without_circular(&ways));
         for (&id, own) in ways.iter_mut().filter(|(_, own)| own.is_empty()) {
             let is_relevant = |action| assigns_by_reference(instance.protocol, action, instance.type_of(id));
             own.extend(of_shared.iter().filter(|(action, _)| is_relevant(*action)).map(Way::of_shared));
@@ -139,6 +139,55 @@ impl Explainer<'_> {
             waits.push(Wait { text, ..Wait::default() });
         }
         Ok(waits)
+    }
+
+    /// Removes the ways that make a resource seem to wait for a component that only wants it.
+    ///
+    /// That component would release the resource later, but first needs it to change. Two components that do wait for each other
+    /// keep their ways, since each has a part in its step, and no better one.
+    fn without_circular(&self, ways: &Ways) -> Ways {
+        let ways_of = |id: &ComponentId| ways.get(id).map_or(&[][..], Vec::as_slice);
+        let mut kept = Ways::new();
+        for (&id, own) in ways {
+            let only_wants = |other: &ComponentId| {
+                let theirs = ways_of(other);
+                theirs.iter().any(|way| !way.is_passive) && theirs.iter().all(|way| way.requires(id))
+            };
+            let is_circular = |way: &Way| {
+                way.awaited.components.iter().any(|other| way.requires(*other) && only_wants(other))
+            };
+            let leads_on = |way: &Way| way.awaited.components.iter().any(|other| !ways_of(other).is_empty());
+
+            let has_better = own.iter().any(|way| !is_circular(way) && leads_on(way));
+            let is_misleading =
+                |way: &Way| is_circular(way) && (way.is_passive || has_better) && !self.is_release(id, way);
+            kept.insert(id, own.iter().filter(|way| !is_misleading(way)).cloned().collect());
+        }
+        kept
+    }
+
+    /// Whether `way` is a step of the holder of `resource` that assigns a variable whose value is not an initial one.
+    fn is_release(&self, resource: ComponentId, way: &Way) -> bool {
+        let (Move::Action(action), Some(_)) = (way.step, way.holder) else { return false };
+        let instance = self.interpreter.instance;
+
+        let mut assigned = BTreeSet::new();
+        Statement::visit(&instance.protocol.actions[action].body.block, &mut |statement| {
+            if let Statement::Assign { place, .. } = statement {
+                assigned.insert(place.variable);
+            }
+        });
+
+        let mut own = instance.slots.enumerate().filter(|(_, slot)| slot.owner == Some(resource));
+        own.any(|(id, slot)| assigned.contains(&slot.variable) && self.is_changed(id))
+    }
+
+    /// Whether the value of a slot is not an initial one.
+    fn is_changed(&self, slot: SlotId) -> bool {
+        match &self.interpreter.instance.slots[slot].initial {
+            Initial::OneOf(values) => !values.contains(&self.state[slot]),
+            _ => false,
+        }
     }
 
     /// Words the wait of some components that have the same way.
@@ -202,15 +251,10 @@ impl Explainer<'_> {
     /// Quotes the variables of a component whose values are not initial ones, as in `` `busy = true` ``.
     fn changed_values(&self, entries: &[Entry], component: ComponentId) -> Vec<String> {
         let instance = self.interpreter.instance;
-        let is_changed = |slot: SlotId| match &instance.slots[slot].initial {
-            Initial::OneOf(values) => !values.contains(&self.state[slot]),
-            _ => false,
-        };
-
         let mut changed = Vec::new();
         for &entry in entries {
             if instance.slots[entry.first].owner == Some(component)
-                && instance.entry_slots(entry).any(is_changed)
+                && instance.entry_slots(entry).any(|slot| self.is_changed(slot))
             {
                 let value = instance.entry_value(entry, self.state);
                 changed.push(format!("`{} = {value}`", instance.entry_name(entry)));
@@ -373,29 +417,6 @@ fn best(candidates: &BTreeSet<Candidate>) -> Vec<Way> {
         kept.iter().map(|candidate| (candidate.way.step, candidate.distance)).into_grouping_map().min();
     let closest = kept.into_iter().filter(|candidate| candidate.distance == least[&candidate.way.step]);
     closest.map(|candidate| candidate.way.clone()).dedup().collect()
-}
-
-/// Removes the ways that make a resource seem to wait for a component that only wants it.
-///
-/// That component would release the resource later, but first needs it to change. Two components that do wait for each other
-/// keep their ways, since each has a part in its step, and no better one.
-fn without_circular(ways: &Ways) -> Ways {
-    let ways_of = |id: &ComponentId| ways.get(id).map_or(&[][..], Vec::as_slice);
-    let mut kept = Ways::new();
-    for (&id, own) in ways {
-        let only_wants = |other: &ComponentId| {
-            let theirs = ways_of(other);
-            theirs.iter().any(|way| !way.is_passive) && theirs.iter().all(|way| way.requires(id))
-        };
-        let is_circular =
-            |way: &Way| way.awaited.components.iter().any(|other| way.requires(*other) && only_wants(other));
-        let leads_on = |way: &Way| way.awaited.components.iter().any(|other| !ways_of(other).is_empty());
-
-        let has_better = own.iter().any(|way| !is_circular(way) && leads_on(way));
-        let is_misleading = |way: &Way| is_circular(way) && (way.is_passive || has_better);
-        kept.insert(id, own.iter().filter(|way| !is_misleading(way)).cloned().collect());
-    }
-    kept
 }
 
 /// Lets a resource wait for its holder, if it would otherwise repeat the holder's line.
