@@ -98,7 +98,9 @@ pub(crate) fn facts(
     budget: &Budget,
 ) -> Result<Vec<Fact>, NotWritable> {
     let writer = Writer::new(program, encoding, budget)?;
-    let mut found: Vec<Fact> = Vec::new();
+
+    // If the program has only one state, the relation has no arguments, and Z3 prints none.
+    let mut found = Vec::from_iter(writer.fact(&[]));
     for (at, word) in result.match_indices("(reach ") {
         budget.check()?;
         let values = result.get(at + word.len()..).and_then(cell::values);

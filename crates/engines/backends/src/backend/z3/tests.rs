@@ -64,6 +64,22 @@ fn refutations_are_read() {
 }
 
 #[test]
+fn the_only_state_of_a_program_needs_no_arguments() {
+    let mut structure = round();
+    structure.triples = Default::default();
+    for counter in structure.counters.iter_mut() {
+        counter.locations = counter.locations.iter().take(1).cloned().collect();
+    }
+    let query = query(true, 0);
+    let program = Program { model: "point", structure: &structure, query: &query, schedule: Schedule::Any };
+
+    let stdout = "unsat\n(proof ((_ hyper-res 0 0) (asserted reach) reach))\n".to_owned();
+    let output = Output { code: Some(0), stdout, ..Output::default() };
+    let expected = BackendResult::Violated(Some(Counterexample::finite(Vec::new(), Vec::new())));
+    assert_eq!(Z3.next(&program, &[output], &Budget::unlimited()), Next::Done(expected));
+}
+
+#[test]
 fn verdicts_are_read() {
     let never = query(true, 2);
     let proof = "sat\n(error \"line 40 column 10: proof is not available\")\n";
