@@ -652,8 +652,10 @@ impl<'a> Lowerer<'a> {
             body = self.written_body(behavior, span)?;
         }
 
+        // A conjunct with the span of the whole step would be explained as a bound, so these get that of a name.
         let mut conjuncts = Vec::new();
-        for argument in self.scope.bindings.iter().map(|binding| binding.value.clone()).collect_vec() {
+        let arguments = self.scope.bindings.iter().map(|binding| (binding.value.clone(), binding.name.span));
+        for (argument, span) in arguments.collect_vec() {
             conjuncts.extend(self.scope.canonical(&argument, &argument.ty(), span)?);
         }
         let span = body.guard.span;
