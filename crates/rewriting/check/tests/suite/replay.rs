@@ -5,7 +5,7 @@ use std::sync::Arc;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{Plan, Request, check_all, prepare, replay_on, select};
 use paramcheck_interface::{
-    CheckResult, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
+    CheckResult, End, Failure, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
 };
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_test_support::{expected, system};
@@ -32,6 +32,18 @@ pub(super) fn model(text: &str, settings: &Settings) -> Box<dyn Model> {
 /// The model of all instances of one size, if there are any.
 pub(super) fn instances(model: &dyn Model, size: usize) -> Option<Box<dyn Model>> {
     model.family().unwrap().select(&Selection::Sizes(size..=size), None, &Budget::unlimited()).ok()
+}
+
+/// Like [`instances`], but only if a search finds that one of them has an initial state.
+pub(super) fn initialized_instances(model: &dyn Model, size: usize) -> Option<Box<dyn Model>> {
+    let mut searched = instances(model, size)?;
+    let selected = select(&mut *searched, &[Request { text: "deadlock".to_owned(), kind: None }]);
+    let options = Options { max_states: Some(1), ..Options::default() };
+
+    match check_all(&*searched, &selected.properties, &Plan::default(), &options, &Budget::unlimited()) {
+        Err(Failure::Input(error)) if error.message.ends_with("has an initial state") => None,
+        _ => instances(model, size),
+    }
 }
 
 /// The result for a property, given by name or by declaration.

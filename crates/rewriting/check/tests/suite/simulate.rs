@@ -8,7 +8,7 @@ use paramcheck_rewriting_test_support::random;
 use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use super::replay::{case_text, instances, is_counterexample, model, replayed};
+use super::replay::{case_text, initialized_instances, is_counterexample, model, replayed};
 
 /// Runs a session on an instance of this size, if there is one.
 pub(super) fn session<T: Send>(
@@ -17,7 +17,7 @@ pub(super) fn session<T: Send>(
     seed: u64,
     run: impl FnOnce(&mut CommandInterpreter) -> T + Send,
 ) -> Option<T> {
-    let selected = instances(&*model(text, &Settings::default()), size)?;
+    let selected = initialized_instances(&*model(text, &Settings::default()), size)?;
     let budget = Budget::unlimited();
     let result = with_simulator(&*selected, &budget, |simulator| {
         run(&mut CommandInterpreter::new(simulator, selected.properties(), seed, &budget))

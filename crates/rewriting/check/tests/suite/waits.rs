@@ -14,7 +14,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::source::SourceFile;
 use roxmltree::Document;
 
-use super::replay::{check, instances, model};
+use super::replay::{check, initialized_instances, instances, model};
 use super::simulate::{enter, session};
 
 /// Random models with ports, references, arrays, blocks and optional values.
@@ -70,7 +70,7 @@ fn no_enabled_step_is_explained_as_disabled() {
 fn exactly_the_deadlocks_have_stuck_components() {
     let mut waits = 0;
     for text in random_models() {
-        let Some(instance) = instances(&*model(&text, &Settings::default()), 4) else { continue };
+        let Some(instance) = initialized_instances(&*model(&text, &Settings::default()), 4) else { continue };
         let trace = walk(&*instance, 30);
         assert_eq!(trace.stuck.is_some(), trace.end == End::Deadlock, "{text}");
         let Some(stuck) = &trace.stuck else { continue };
