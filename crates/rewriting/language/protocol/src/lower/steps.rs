@@ -658,7 +658,9 @@ impl<'a> Lowerer<'a> {
         for (argument, span) in arguments.collect_vec() {
             conjuncts.extend(self.scope.canonical(&argument, &argument.ty(), span)?);
         }
-        let span = body.guard.span;
+
+        // So does the conjunction if no guard is written, since it may be simplified to one of them.
+        let span = conjuncts.first().filter(|_| behavior.guard.is_none()).unwrap_or(&body.guard).span;
         conjuncts.push(body.guard);
         Ok(Body { guard: Expr::all(conjuncts, span), ..body })
     }
