@@ -166,7 +166,8 @@ impl Explainer<'_> {
         kept
     }
 
-    /// Whether `way` is a step of the holder of `resource` that assigns a variable whose value is not an initial one.
+    /// Whether `way` is a step of the holder of `resource`. If some variables of the resource do not have initial values,
+    /// the step must assign one of these.
     fn is_release(&self, resource: ComponentId, way: &Way) -> bool {
         let (Move::Action(action), Some(_)) = (way.step, way.holder) else { return false };
         let instance = self.interpreter.instance;
@@ -178,8 +179,13 @@ impl Explainer<'_> {
             }
         });
 
-        let mut own = instance.slots.enumerate().filter(|(_, slot)| slot.owner == Some(resource));
-        own.any(|(id, slot)| assigned.contains(&slot.variable) && self.is_changed(id))
+        let mut changed = BTreeSet::new();
+        for (id, slot) in instance.slots.enumerate() {
+            if slot.owner == Some(resource) && self.is_changed(id) {
+                changed.insert(slot.variable);
+            }
+        }
+        changed.is_empty() || !changed.is_disjoint(&assigned)
     }
 
     /// Whether the value of a slot is not an initial one.
