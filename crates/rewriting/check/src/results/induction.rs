@@ -149,9 +149,11 @@ impl Reporter<'_> {
     fn step(&self, step: &Step, claim: NamedGoal<'_>, rows: &[Row]) -> Result<Vec<Fact>, Stop> {
         let instance = self.interpreter.instance;
         let mut facts = vec![Fact { label: "step", text: instance.step_name(self.state, step) }];
-        // The state does not show the values of counts, so the reader needs their comparison.
+        // The state does not show the values of counts, so the reader needs their comparison. A conjunct with the span
+        // of the whole action is a bound, not a part of the written guard.
+        let has_count = |conjunct: &Expr| conjunct.contains(&|part| matches!(part.kind, ExprKind::Sum(..)));
         if let Some(action) = step.origin.action().map(|action| &instance.protocol.actions[action])
-            && action.body.guard.contains(&|part: &Expr| matches!(part.kind, ExprKind::Sum(..)))
+            && action.body.guard.conjuncts().iter().any(|part| part.span != action.span && has_count(part))
         {
             let span = action.arrow.as_ref().and_then(|arrow| arrow.guard).unwrap_or(action.body.guard.span);
             facts.push(Fact { label: "guard", text: self.quoted(span) });
