@@ -169,7 +169,10 @@ impl Explainer<'_> {
     /// Whether `way` is a step of the holder of `resource`. If some variables of the resource do not have initial values,
     /// the step must assign one of these.
     fn is_release(&self, resource: ComponentId, way: &Way) -> bool {
-        let (Move::Action(action), Some(_)) = (way.step, way.holder) else { return false };
+        if way.holder.is_none() {
+            return false;
+        }
+        let Move::Action(action) = way.step else { unreachable!("only an action has a holder") };
         let instance = self.interpreter.instance;
 
         let mut assigned = BTreeSet::new();
