@@ -455,7 +455,7 @@ impl Protocol {
         can_fault
     }
 
-    /// Whether the types allow a fault in `expression` even if its operands have none.
+    /// Whether the types allow a fault in `expression` even if its operands have none. Its numbers must be encoded.
     #[inline]
     pub fn has_own_fault(&self, expression: &Expr) -> bool {
         match expression.kind.own_fault() {

@@ -151,7 +151,7 @@ impl Export<'_> {
     /// Translates an expression whose value must be in `ty`.
     pub(super) fn checked(&mut self, expression: &Expr, ty: &Type, writes: &[Write]) -> Exported<Evaluated> {
         let Evaluated { value, fault } = self.evaluate(expression, writes)?;
-        let is_outside = if !self.protocol.may_be_outside(expression, ty) {
+        let is_outside = if !self.protocol.may_be_outside(expression, ty, &[]) {
             truth(false)
         } else if self.protocol.is_actor(ty) {
             equal(value.clone(), integer(NONE))

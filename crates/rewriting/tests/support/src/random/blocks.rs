@@ -10,6 +10,8 @@ struct Subject {
     saved: [&'static str; 2],
     assignments: &'static [&'static str],
     conditions: &'static [&'static str],
+    /// Statements whose only effect is a runtime error in some states.
+    unused: &'static [&'static str],
 }
 
 const SUBJECTS: [Subject; 10] = [
@@ -18,30 +20,35 @@ const SUBJECTS: [Subject; 10] = [
         saved: ["@.v", "@.v := old;"],
         assignments: &["@.v := $digit;", "@.v := (@.v + 1) % 3;", "@.v := any;", "@.v := min(@.v, 1);"],
         conditions: &["@.v == $digit", "@.v < @.v", "(if on then @.v else 0) > 0"],
+        unused: &["let unused = 2 / @.v;", "let unused = on & 1 % @.v == 0;"],
     },
     Subject {
         declaration: "var v: A = self;",
         saved: ["@.v", "old.v := old;"],
         assignments: &["@.v := @;", "@.v.v := @;", "@.v := @.v.v;"],
         conditions: &["@.v == @", "@.v.v != @"],
+        unused: &["let other_one = if @.seen then @.v else none; let unused = other_one.v;"],
     },
     Subject {
         declaration: "var v[A]: bool = false;",
         saved: ["@.v[@]", "@.v[@] := old;"],
         assignments: &["@.v[@] := !@.v[@];", "@.v[@] := on;", "@.v := @.v;"],
         conditions: &["@.v[@]", "@.v[@] == on"],
+        unused: &["let unused = @.v[if @.seen then @ else none];"],
     },
     Subject {
         declaration: "var v: set of A = {};",
         saved: ["@.v", "@.v := old;"],
         assignments: &["@.v += @;", "@.v -= @;", "@.v := @.v - {@};", "@.v += @.v;", "@.v := {};"],
         conditions: &["@ in @.v", "#@.v > 1", "@.v <= @.v", "(exists e in @.v: e != @)"],
+        unused: &["let unused = 2 / #@.v;"],
     },
     Subject {
         declaration: "var v: Pair = {a: false, b: true};",
         saved: ["@.v", "@.v := old;"],
         assignments: &["@.v.a := @.v.b;", "@.v := {a: @.v.b, b: any};", "@.v.b := on;", "@.v := @.v;"],
         conditions: &["@.v.a", "@.v.b", "@.v == @.v"],
+        unused: &["let unused = 1 / (if @.v.a then 1 else 0);"],
     },
     Subject {
         declaration: "var v: seq of bool = [];",
@@ -54,6 +61,7 @@ const SUBJECTS: [Subject; 10] = [
             "@.v := take(@.v, 1);",
         ],
         conditions: &["#@.v > 0", "on in @.v", "(#@.v > 0 & head(@.v))", "@.v <= @.v"],
+        unused: &["let unused = head(@.v);", "let unused = @.v[x - 1];", "let unused = #tail(@.v);"],
     },
     Subject {
         declaration: "var v[nat]: bool = false;",
@@ -65,18 +73,26 @@ const SUBJECTS: [Subject; 10] = [
             "@.v := @.v;",
         ],
         conditions: &["@.v[$number]", "(exists e <= y: @.v[e])"],
+        unused: &[
+            "let unused = @.v[x - 1];",
+            "let unused = on & !@.v[x - y];",
+            "let before = x - 1; let unused = @.v[before];",
+            "let unused = if on then @.v[x - 1] else none;",
+        ],
     },
     Subject {
         declaration: "var v: set of nat = {};",
         saved: ["@.v", "@.v += old;"],
         assignments: &["@.v += $number;", "@.v -= @.v;", "for i in some { @.v += i; }", "@.v := {};"],
         conditions: &["$number in @.v", "(forall e in @.v: e < x)"],
+        unused: &["let unused = x / y;", "let unused = x % #@.v;"],
     },
     Subject {
         declaration: "",
         saved: ["@.state", "@.state := old;"],
         assignments: &["@.state := a0;", "@.state := a1;", "@.state := @.state;"],
         conditions: &["@.state == a1", "@.state == @.state", "#a1 > 1"],
+        unused: &["let unused = 2 / #a1;"],
     },
     // One statement takes this counter to an end of its range, and another beyond it.
     Subject {
@@ -97,6 +113,7 @@ const SUBJECTS: [Subject; 10] = [
             "min(@.v, 1) in {0, 2}",
             "sum(e in A: e.v) > 1",
         ],
+        unused: &["let unused = @.w[@.v - 1];", "let unused = 2 / @.v;"],
     },
 ];
 
@@ -126,7 +143,7 @@ pub fn text(seed: u64) -> String {
     let mut generator = Generator { random: Random::new(seed), subject, components, iteration: None };
 
     let definition = generator.random.pick(subject.conditions).replace('@', "c");
-    let block = generator.block(2);
+    let block = with_unused(seed, subject, generator.block(2));
     let (transition, action) = match generator.random.chance(25) {
         true => (format!("* -> a1 with p, q: A $guard {{ {block} }}"), String::new()),
         false => (String::new(), format!("action go(p, q: A) $guard {{ {block} }}")),
@@ -141,6 +158,18 @@ pub fn text(seed: u64) -> String {
         subject.declaration
     );
     expand(GRAMMAR, &text, 1, &mut generator.random)
+}
+
+/// Adds an unused expression that may fail to some blocks. Its own random choices leave the rest of the text unchanged.
+fn with_unused(seed: u64, subject: &Subject, block: String) -> String {
+    let mut random = Random::new(!seed);
+    if !random.chance(25) {
+        return block;
+    }
+
+    let owner = *random.pick(&["p", "q", "lead"]);
+    let unused = random.pick(subject.unused).replace('@', owner);
+    if random.chance(50) { format!("{unused} {block}") } else { format!("{block} {unused}") }
 }
 
 impl Generator {

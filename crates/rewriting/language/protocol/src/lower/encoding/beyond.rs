@@ -53,32 +53,40 @@ fn offset(ideal: &Expr) -> Option<(&Expr, i64)> {
 }
 
 impl Protocol {
-    /// Whether an ideal value, in which each `let` has been expanded, may be outside `ty`.
-    pub fn may_be_outside(&self, value: &Expr, ty: &Type) -> bool {
-        !ty.includes(&value.ty) || self.natural(ty).is_some() && !is_nonnegative(self, value, &[])
+    /// Whether an ideal value may be outside `ty`. The `signed` names are bound by `let` to a number that may be negative.
+    /// There are none once each `let` has been expanded.
+    pub fn may_be_outside(&self, value: &Expr, ty: &Type, signed: &[LocalId]) -> bool {
+        !ty.includes(&value.ty) || self.natural(ty).is_some() && !is_nonnegative(self, value, signed)
     }
 }
 
-/// Returns the operands of an ideal place that may be outside their types.
-pub(super) fn unsafe_operands<'e>(protocol: &Protocol, place: &'e Place) -> Vec<&'e Expr> {
+/// Returns the operands of an ideal place that [may be outside](Protocol::may_be_outside) their types.
+pub(super) fn unsafe_operands<'e>(
+    protocol: &Protocol,
+    place: &'e Place,
+    signed: &[LocalId],
+) -> Vec<&'e Expr> {
     let variable = &protocol.variables[place.variable];
     let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
     let mut operands = Vec::new();
     for (operand, ty) in place.operands().zip_eq(owner.iter().chain(&variable.indices)) {
-        if protocol.may_be_outside(operand, ty) {
+        if protocol.may_be_outside(operand, ty, signed) {
             operands.push(operand);
         }
     }
     operands
 }
 
-/// Whether an ideal expression may have a fault.
-pub(crate) fn may_fault(protocol: &Protocol, ideal: &Expr) -> bool {
+/// Whether an ideal expression may have a fault. `signed` is as for [`Protocol::may_be_outside`].
+///
+/// [`Protocol::has_own_fault`] does not suffice here, because the type of an ideal number does not show that it may be
+/// negative.
+pub(crate) fn may_fault(protocol: &Protocol, ideal: &Expr, signed: &[LocalId]) -> bool {
     ideal.contains(&|part| match part.kind.own_fault() {
         OwnFault::Never => false,
         OwnFault::Absent(_) => true,
         OwnFault::Division(_) => true,
-        OwnFault::Access(place) => !unsafe_operands(protocol, place).is_empty(),
+        OwnFault::Access(place) => !unsafe_operands(protocol, place, signed).is_empty(),
     })
 }
 
@@ -288,7 +296,7 @@ impl<'a> Beyond<'a> {
     /// Bounds the fault that an operand of a place is outside its type.
     fn access_faults(&self, place: &Place) -> Faults {
         let mut faults = Faults::None;
-        for operand in unsafe_operands(self.protocol, place) {
+        for operand in unsafe_operands(self.protocol, place, &[]) {
             faults = faults.max(self.operand_faults(operand));
         }
         faults

@@ -56,7 +56,7 @@ impl Encoder<'_> {
     }
 
     fn evaluation_test(&mut self, ideal: &Expr) -> Lowering<Option<Statement>> {
-        if may_fault(self.protocol, ideal) { self.evaluating(ideal) } else { Ok(None) }
+        if may_fault(self.protocol, ideal, &[]) { self.evaluating(ideal) } else { Ok(None) }
     }
 
     /// Returns the test that an ideal `value` is in `ty`, unless that is certain.

@@ -113,7 +113,7 @@ fn step(
             .guard
             .conjuncts()
             .into_iter()
-            .take_while(|conjunct| !(conjunct.uses(&unknown) && may_fault(protocol, conjunct)))
+            .take_while(|conjunct| !(conjunct.uses(&unknown) && may_fault(protocol, conjunct, &[])))
             .collect_vec();
         let weakened =
             conjuncts.iter().copied().filter(|conjunct| !conjunct.uses(&unknown)).cloned().collect();

@@ -101,7 +101,7 @@ impl Cone<'_> {
 
     /// Adds the variables that decide whether an expression has a fault. Returns whether it may have one.
     fn observe_faults(&mut self, expression: &Expr) -> bool {
-        if !may_fault(self.protocol, expression) {
+        if !may_fault(self.protocol, expression, &[]) {
             return false;
         }
 
@@ -110,7 +110,7 @@ impl Cone<'_> {
             OwnFault::Absent(flag) => self.observe(flag),
             OwnFault::Division(divisor) => self.observe(divisor),
             OwnFault::Access(place) => {
-                for operand in unsafe_operands(self.protocol, place) {
+                for operand in unsafe_operands(self.protocol, place, &[]) {
                     self.observe(operand);
                 }
             }
@@ -170,7 +170,7 @@ impl Cone<'_> {
         }
 
         // The variable is unobserved so far, so only the faults of the assignment matter.
-        let mut can_fault = self.protocol.may_be_outside(value, ty);
+        let mut can_fault = self.protocol.may_be_outside(value, ty, &[]);
         if can_fault {
             self.observe(value);
         }

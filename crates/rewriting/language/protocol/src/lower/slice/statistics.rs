@@ -68,7 +68,7 @@ fn has_failing_test(protocol: &Protocol, block: &[Statement]) -> bool {
     let mut may_fail = false;
     Statement::visit(block, &mut |statement| {
         may_fail |= match statement {
-            Statement::If(operand, ..) | Statement::Let(_, operand) => may_fault(protocol, operand),
+            Statement::If(operand, ..) | Statement::Let(_, operand) => may_fault(protocol, operand, &[]),
             Statement::Fail(..) => true,
             Statement::Assign { .. } | Statement::For(..) => false,
         };
@@ -80,7 +80,9 @@ fn has_failing_test(protocol: &Protocol, block: &[Statement]) -> bool {
 fn is_safe(protocol: &Protocol, place: &Place, value: &Expr) -> bool {
     let ty = &protocol.variables[place.variable].ty;
     let target = Expr::read(place.clone(), ty.clone());
-    !may_fault(protocol, &target) && !may_fault(protocol, value) && !protocol.may_be_outside(value, ty)
+    !may_fault(protocol, &target, &[])
+        && !may_fault(protocol, value, &[])
+        && !protocol.may_be_outside(value, ty, &[])
 }
 
 /// Keeps the `candidates` whose steps test for the same stale reads when all their assignments are removed. `whole` is the

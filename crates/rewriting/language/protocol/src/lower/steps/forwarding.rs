@@ -295,7 +295,7 @@ return Ok(None);
                         return Ok(None);
                     };
                     let operand = &operands[position];
-                    if protocol.may_be_outside(operand, &name.ty) {
+                    if protocol.may_be_outside(operand, &name.ty, &self.scope.signed) {
                         tests.extend(self.scope.is_of_type(operand, &name.ty)?);
                     }
                     iterations.insert(name.id, operand.clone());
@@ -324,7 +324,9 @@ return Ok(None);
         }
 
         let ty = &protocol.variables[read.variable].ty;
-        if !protocol.counters.bounds.contains_key(&read.variable) && protocol.may_be_outside(&value, ty) {
+        if !protocol.counters.bounds.contains_key(&read.variable)
+            && protocol.may_be_outside(&value, ty, &self.scope.signed)
+        {
             value = choice(self.scope.is_of_type(&value, ty)?, value, old.clone());
         }
         Ok(Some((tests, value)))

@@ -17,6 +17,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::forwarding::forward;
 use crate::codes;
+use crate::lower::encoding::beyond::may_fault;
 use crate::lower::encoding::confinement::confines;
 use crate::lower::values::expression::{Lowering, MAX_DEPTH, Scope, too_large};
 use crate::lower::values::sequences::unchecked_position;
@@ -95,7 +96,7 @@ pub(crate) fn with_tests(
     written: &[Statement],
 ) -> Lowering<Vec<Statement>> {
     let mut written = written.to_vec();
-    discard_unused(scope.protocol, &mut written, &mut FxHashSet::default());
+    discard_unused(scope, &mut written, &mut FxHashSet::default());
 
     let mut block = written.clone();
     let mut forwarded = Vec::new();
@@ -126,11 +127,11 @@ pub(crate) fn with_tests(
 
 /// Removes each `let` that has no fault and whose name is unused, since its reads would count as stale. `used` has the
 /// names that occur after the block, and gets those in it.
-fn discard_unused(protocol: &Protocol, block: &mut Vec<Statement>, used: &mut FxHashSet<LocalId>) {
+fn discard_unused(scope: &Scope<'_>, block: &mut Vec<Statement>, used: &mut FxHashSet<LocalId>) {
     for position in (0..block.len()).rev() {
         match &mut block[position] {
             Statement::Let(name, value) if !used.contains(&name.id) => {
-                if !value.contains(&|part| protocol.has_own_fault(part)) {
+                if !may_fault(scope.protocol, value, &scope.signed) {
                     block.remove(position);
                     continue;
                 }
@@ -141,10 +142,10 @@ fn discard_unused(protocol: &Protocol, block: &mut Vec<Statement>, used: &mut Fx
                 }
             }
             Statement::If(_, then, otherwise) => {
-                discard_unused(protocol, then, used);
-                discard_unused(protocol, otherwise, used);
+                discard_unused(scope, then, used);
+                discard_unused(scope, otherwise, used);
             }
-            Statement::For(_, body) => discard_unused(protocol, body, used),
+            Statement::For(_, body) => discard_unused(scope, body, used),
             Statement::Let(..) | Statement::Assign { .. } | Statement::Fail(..) => {}
         }
 

@@ -17,6 +17,7 @@ use super::sets::{Form, Set};
 use super::value::{Measure, Value};
 use crate::codes;
 use crate::lower::declarations::types::value_count;
+use crate::lower::encoding::beyond::may_fault;
 use crate::model::notation::DataType;
 use crate::model::{Domain, Expr, ExprKind, Local, LocalId, MAX_SUBSET, Quantifier, build};
 
@@ -124,7 +125,7 @@ impl Scope<'_> {
             if protocol.natural(&field.ty).is_some() {
                 let zero = Expr::constant(0, field.ty.clone(), span);
                 conjuncts.push(Expr::compare(self.copy(&value, span)?, Comparison::AtLeast, zero, span));
-            } else if !field.ty.includes(&value.ty) || value.contains(&|part| protocol.has_own_fault(part)) {
+            } else if !field.ty.includes(&value.ty) || may_fault(protocol, &value, &self.signed) {
                 // The condition is typed for values of the field, and need not evaluate them.
                 let witness = self.fresh(field.name.clone(), field.ty.clone());
                 conjuncts.push(Expr::compare(Expr::local(&witness, span), Comparison::Equal, value, span));

@@ -12,11 +12,12 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope};
-use super::numbers::{conditional, is_nonnegative};
+use super::numbers::conditional;
 use super::sequences::{self, Sequence};
 use super::sets::{self, Set};
 use super::value::{Value, compatible_field};
 use crate::codes;
+use crate::lower::encoding::beyond::may_fault;
 use crate::model::notation::DataType;
 use crate::model::{Domain, Expr, ExprKind, Protocol, Type, build};
 
@@ -273,19 +274,10 @@ impl Scope<'_> {
             }
         };
 
-        if !scalar.contains(&|part| self.protocol.has_own_fault(part) || self.may_have_negative_index(part)) {
+        if !may_fault(self.protocol, &scalar, &self.signed) {
             return Ok(Vec::new());
         }
         Ok(vec![Expr::compare(self.copy(&scalar, span)?, Comparison::Equal, scalar, span)])
-    }
-
-    /// Whether `ideal` is a read with a fault that the types do not show.
-    fn may_have_negative_index(&self, ideal: &Expr) -> bool {
-        let ExprKind::Read(place) = &ideal.kind else { return false };
-        place.indices.iter().any(|index| {
-            self.protocol.is_unbounded_number(&index.ty)
-                && !is_nonnegative(self.protocol, index, &self.signed)
-        })
     }
 
     /// Returns the conditions that freely chosen variables or parameters are the representation of a value of `ty`.
