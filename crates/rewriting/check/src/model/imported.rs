@@ -44,8 +44,7 @@ pub(crate) fn broken_invariants(
 ) -> Vec<String> {
     let mut remarks = Vec::new();
     for assumed in &model.assumed {
-        let Some(invariant) =
-            model.protocol.properties.iter().find(|safety| safety.span == Some(assumed.span))
+        let Some(invariant) = model.protocol.properties.iter().find(|safety| safety.name == assumed.name)
         else {
             unreachable!("every invariant is a property")
         };

@@ -12,7 +12,7 @@ use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse
 use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial, Protocol};
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, ExprOrigin, Initial, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
 use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_strategy::views::FailingSteps;
@@ -149,11 +149,11 @@ impl Reporter<'_> {
     fn step(&self, step: &Step, claim: NamedGoal<'_>, rows: &[Row]) -> Result<Vec<Fact>, Stop> {
         let instance = self.interpreter.instance;
         let mut facts = vec![Fact { label: "step", text: instance.step_name(self.state, step) }];
-        // The state does not show the values of counts, so the reader needs their comparison. A conjunct with the span
-        // of the whole action is a bound, not a part of the written guard.
+        // The state does not show the values of counts, so the reader needs their comparison.
         let has_count = |conjunct: &Expr| conjunct.contains(&|part| matches!(part.kind, ExprKind::Sum(..)));
+        let is_telling = |conjunct: &Expr| conjunct.origin != ExprOrigin::Bound && has_count(conjunct);
         if let Some(action) = step.origin.action().map(|action| &instance.protocol.actions[action])
-            && action.body.guard.conjuncts().iter().any(|part| part.span != action.span && has_count(part))
+            && action.body.guard.conjuncts().into_iter().any(is_telling)
         {
             let span = action.arrow.as_ref().and_then(|arrow| arrow.guard).unwrap_or(action.body.guard.span);
             facts.push(Fact { label: "guard", text: self.quoted(span) });

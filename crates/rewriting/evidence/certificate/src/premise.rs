@@ -7,7 +7,7 @@ mod uniform;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, State, signature};
-use paramcheck_rewriting_protocol::model::{Initial, Pinned, Protocol, Type};
+use paramcheck_rewriting_protocol::model::{ExprOrigin, Initial, Pinned, Protocol, Type};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNSET};
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
@@ -29,7 +29,8 @@ impl Start {
     pub fn declared(protocol: &Protocol) -> Option<Start> {
         // The condition on a history variable or a computed number only defines its value.
         let is_unconstrained = protocol.initial.iter().all(|condition| {
-            condition.mentions(|id| protocol.is_history(id)) || protocol.started_by(condition).is_some()
+            condition.mentions(|id| protocol.is_history(id))
+                || matches!(condition.origin, ExprOrigin::ComputedStart(_))
         });
         (is_unconstrained && every_instance_starts(protocol)).then_some(Start { state: None })
     }

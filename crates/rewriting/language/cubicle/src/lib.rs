@@ -29,7 +29,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::document::Source;
 use paramcheck_text::reading::{Comment, read};
 use paramcheck_text::source::Span;
-use syntax::{Declaration, DeclarationKind};
+use syntax::{Condition, Declaration, DeclarationKind};
 
 use crate::codes::{CUBICLE_SYNTAX, CUBICLE_UNSUPPORTED};
 
@@ -90,18 +90,32 @@ impl Abstraction {
 /// An `invariant` declaration. Cubicle assumes it, while the translation has it as a property.
 #[derive(Clone, Debug)]
 pub struct Assumed {
-    /// The position of the declaration, which is also that of its property.
-    pub span: Span,
+    /// The name of its property.
+    pub name: String,
     /// A conjunct for `init` that excludes the same states, unless the condition would have another meaning there.
     pub restriction: Option<String>,
 }
 
 impl Assumed {
-    fn of(declaration: &Declaration, text: &str) -> Option<Assumed> {
-        let DeclarationKind::Property(keyword, condition) = &declaration.kind else { return None };
-        let span = declaration.span;
-        let header_end = condition.parameters.last().unwrap_or(keyword).span.end;
-        let (_, body) = text[header_end..span.end - 1].split_once('{')?;
+    /// Returns the `invariant` declarations of a `file` with this `text`.
+    fn all(file: &[Declaration], text: &str) -> Vec<Assumed> {
+        let mut assumed = Vec::new();
+        for Declaration { kind, span } in file {
+            if let DeclarationKind::Property(keyword, condition) = kind
+                && keyword.text == "invariant"
+            {
+                let header_end = condition.parameters.last().unwrap_or(keyword).span.end;
+                let (_, body) =
+                    text[header_end..span.end - 1].split_once('{').expect("a condition has braces");
+                let name = translate::property_name(&keyword.text, assumed.len() + 1);
+                assumed.push(Assumed::new(name, condition, body));
+            }
+        }
+        assumed
+    }
+
+    /// Describes an invariant whose `condition` has the text `body` between its braces.
+    fn new(name: String, condition: &Condition, body: &str) -> Assumed {
         let body = body.split_whitespace().join(" ");
         let names = condition.parameters.iter().map(|name| &name.text).join(" <> ");
         let restriction = if names.is_empty() {
@@ -110,7 +124,7 @@ impl Assumed {
             format!("(forall {names}. not ({body}))")
         };
         let restriction = (!condition.body.may_exclude_parameters()).then_some(restriction);
-        (keyword.text == "invariant").then_some(Assumed { span, restriction })
+        Assumed { name, restriction }
     }
 }
 
@@ -155,7 +169,7 @@ pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
         return Err(parsed.diagnostics);
     }
     let (model, numbers, abstraction) = translate::translate(&parsed.value)?;
-    let assumed = parsed.value.iter().filter_map(|declaration| Assumed::of(declaration, text)).collect();
+    let assumed = Assumed::all(&parsed.value, text);
     let source = Source { text, comments: &parsed.comments };
     let mut converted = String::new();
     let mut comments = Vec::new();

@@ -159,7 +159,7 @@ fn round<'a>(translator: &mut Translator<'a>, file: &'a [Declaration]) -> Result
                 let number = counts.entry(&keyword.text).or_default();
                 *number += 1;
                 translator.property(
-                    ident(format!("{}{number}", keyword.text), keyword.span),
+                    ident(property_name(&keyword.text, *number), keyword.span),
                     condition,
                     *span,
                 )?
@@ -175,6 +175,11 @@ fn round<'a>(translator: &mut Translator<'a>, file: &'a [Declaration]) -> Result
         Ok(())
     })?;
     translator.finish(file).map_err(|error| vec![error])
+}
+
+/// Returns the name of the property with this `number`, from 1, among those that are declared with `keyword`.
+pub(crate) fn property_name(keyword: &str, number: usize) -> String {
+    format!("{keyword}{number}")
 }
 
 /// Runs `pass` on each declaration, and collects the errors.

@@ -292,8 +292,8 @@ impl Watched {
             _ if let Some(count) = protocol.counters.initial.get(&id) => equal(current, count.value.clone()),
             _ if let Some(number) = protocol.value_sorts.computed_starts.get(&id) => {
                 let integers = Type::range(-UNBOUNDED, UNBOUNDED);
-                let current =
-                    Expr { span: current.span, kind: ExprKind::Value(current.into()), ty: integers };
+                let span = current.span;
+                let current = Expr::new(ExprKind::Value(current.into()), integers, span);
                 equal(current, number.clone())
             }
             Initial::Any => truth(true),

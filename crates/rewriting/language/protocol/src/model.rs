@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub use expression::{
-    Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement, is_same,
+    Evaluation, Expr, ExprKind, ExprOrigin, Local, OwnFault, Place, Reads, Relation, Statement, is_same,
 };
 use itertools::Itertools;
 use paramcheck_base::define_index;
@@ -205,6 +205,8 @@ pub struct Override {
     pub atoms: Vec<(RuleId, rule::VariableId)>,
     /// The variables and their initial values.
     pub values: Vec<(VariableId, Initial)>,
+    /// The number of the part of the model's shape that has the brackets, unless they are in a rule.
+    pub part: Option<usize>,
     /// The position of the atom.
     pub span: Span,
 }
@@ -383,7 +385,7 @@ impl Protocol {
                     .indices()
                     .find(|ty| types[*ty].name == part.name.text)
                     .expect("lowering has resolved the type"),
-                brackets: self.overrides.iter().position(|brackets| brackets.span == part.span),
+                brackets: self.overrides.iter().position(|brackets| brackets.part == Some(position)),
                 to_the_left: count(&shape.parts[..position]),
                 to_the_right: count(&shape.parts[position + 1..]),
             });

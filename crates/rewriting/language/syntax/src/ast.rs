@@ -260,6 +260,8 @@ pub struct Atom {
     pub values: Vec<data::NamedValue>,
     /// The variables.
     pub arguments: Vec<Ident>,
+    /// The number of the part of a shape that the atom is generated from. Several rules can repeat one part.
+    pub part: Option<usize>,
     /// The span of the atom.
     pub span: Span,
 }

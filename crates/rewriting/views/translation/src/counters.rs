@@ -258,7 +258,7 @@ impl Equation {
         let mut current = read(original, self.variable, values(&self.names));
         if original.natural(&current.ty).is_some() {
             let span = current.span;
-            current = Expr { kind: ExprKind::Value(Box::new(current)), ty: Type::NATURAL, span };
+            current = Expr::new(ExprKind::Value(Box::new(current)), Type::NATURAL, span);
         }
         Condition { names: self.names.clone(), body: equal(self.value.clone(), current) }
     }

@@ -19,8 +19,8 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Override, Place, Protocol, Quantifier,
-    Relation, Type, VariableId,
+    Arithmetic, Domain, Expr, ExprKind, ExprOrigin, Initial, Local, NONE, Override, Place, Protocol,
+    Quantifier, Relation, Type, VariableId,
 };
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
@@ -86,8 +86,10 @@ fn has_uniform_start<'a>(protocol: &'a Protocol, order: Order<'a>) -> bool {
     let readers = |variable| {
         protocol.initial.iter().filter(|condition| condition.mentions(|id| id == variable)).count()
     };
-    conditions
-        .retain(|condition| protocol.started_by(condition).is_none_or(|variable| readers(variable) > 1));
+    conditions.retain(|condition| match condition.origin {
+        ExprOrigin::ComputedStart(variable) => readers(variable) > 1,
+        ExprOrigin::Model | ExprOrigin::Bound => true,
+    });
 
     // Patterns are chosen when they are first needed, and revised in reverse order.
     while search.work < MAX_WORK {

@@ -259,7 +259,7 @@ impl<'a> Rewriter<'a> {
                 ExprKind::Sum(name, Box::new(self.copy(body, bindings, time)?))
             }
         };
-        bounded(Expr { kind, ty: expression.ty.clone(), span: expression.span })
+        bounded(Expr::new(kind, expression.ty.clone(), expression.span))
     }
 
     fn comparison(

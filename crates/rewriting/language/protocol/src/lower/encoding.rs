@@ -25,6 +25,7 @@ mod unobserved;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
+use paramcheck_text::source::Span;
 
 use crate::lower::values::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
 use crate::lower::values::value::Measure;
@@ -56,7 +57,11 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
     for constraint in
         protocol.initial.iter_mut().skip(context.parameters.conditions).chain(&mut protocol.termination)
     {
-        *constraint = Expr { span: constraint.span, ..condition(&context, constraint, &[])? };
+        *constraint = Expr {
+            span: constraint.span,
+            origin: constraint.origin,
+            ..condition(&context, constraint, &[])?
+        };
     }
     for property in &mut protocol.properties {
         safety(&context, property)?;
@@ -173,10 +178,15 @@ impl<'a> Encoder<'a> {
 
     /// Accounts for a copy of `expression`.
     fn charge(&mut self, expression: &Expr) -> Lowering<()> {
+        self.charge_at(expression, expression.span)
+    }
+
+    /// Like [`Encoder::charge`], but reports an error at `span`.
+    fn charge_at(&mut self, expression: &Expr, span: Span) -> Lowering<()> {
         let Measure { size, height } = Measure::of(expression);
         self.work += size;
         if self.work > MAX_WORK || self.depth + height > MAX_DEPTH {
-            return Err(too_large("this expression has too many cases", expression.span));
+            return Err(too_large("this expression has too many cases", span));
         }
         Ok(())
     }
@@ -383,5 +393,5 @@ impl<'a> Encoder<'a> {
 fn choice(test: Expr, then: Expr, otherwise: Expr) -> Expr {
     let ty = then.ty.join(&otherwise.ty).expect("the branches are compatible");
     let span = otherwise.span;
-    Expr { kind: ExprKind::If(Box::new([test, then, otherwise])), ty, span }
+    Expr::new(ExprKind::If(Box::new([test, then, otherwise])), ty, span)
 }

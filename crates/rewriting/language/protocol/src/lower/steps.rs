@@ -27,7 +27,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::declarations::{defined_twice, field, unused_initial};
 use super::{did_you_mean, items};
 use crate::codes;
-use crate::lower::declarations::architecture::{atoms, bracketed_atoms};
+use crate::lower::declarations::architecture::{LocatedAtom, located_atoms};
 use crate::lower::declarations::counters;
 use crate::lower::declarations::types::{check_bindable, resolve};
 use crate::lower::values::expression::{Context, Lowering, Origin, Scope};
@@ -39,8 +39,8 @@ use crate::lower::values::value::{Value, compatible_field, field_values};
 use crate::model::names::Global;
 use crate::model::notation::DataType;
 use crate::model::{
-    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, Override, PortTransition, Protocol, Safety,
-    SafetyKind, Statement, States, Type, VariableId, build,
+    Action, Arrow, Body, Domain, Expr, ExprKind, ExprOrigin, Initial, Local, Override, PortTransition,
+    Protocol, Safety, SafetyKind, Statement, States, Type, VariableId, build,
 };
 
 /// The maximum number of states that a hint lists.
@@ -115,13 +115,13 @@ pub(crate) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     report.extend(follow_ups.into_iter().filter(|error| messages.insert(error.message.clone())));
 
     let system = &declarations.architecture;
-    let mut located = bracketed_atoms(model, system);
-    for atom in atoms(model).unique_by(|atom| atom.span) {
-        match lowerer.atom(atom) {
-            Ok(values) => lowerer
-                .protocol
-                .overrides
-                .extend(located.remove(&atom.span).map(|atoms| Override { atoms, values, span: atom.span })),
+    for LocatedAtom { written, creations } in located_atoms(model, system) {
+        match lowerer.atom(written) {
+            Ok(values) if written.has_brackets() => {
+                let brackets = Override { atoms: creations, values, part: written.part, span: written.span };
+                lowerer.protocol.overrides.push(brackets);
+            }
+            Ok(_) => {}
             // A missing `init` affects every atom of its type.
             Err(error)
                 if *error.code == errors::NO_INITIAL_STATE
@@ -358,9 +358,8 @@ impl<'a> Lowerer<'a> {
                 continue;
             }
             if let Some(number) = self.computed_number(id, value)? {
-                start_with(self.protocol, id, number.clone(), value.span);
+                start_with(self.protocol, id, number.clone(), ExprOrigin::ComputedStart(id), value.span);
                 self.protocol.value_sorts.computed_starts.insert(id, Expr { span: value.span, ..number });
-
                 continue;
             }
             for (leaf, initial) in self.initial_values(id, value)? {
@@ -652,15 +651,12 @@ impl<'a> Lowerer<'a> {
             body = self.written_body(behavior, span)?;
         }
 
-        // A conjunct with the span of the whole step would be explained as a bound, so these get that of a name.
         let mut conjuncts = Vec::new();
-        let arguments = self.scope.bindings.iter().map(|binding| (binding.value.clone(), binding.name.span));
-        for (argument, span) in arguments.collect_vec() {
-            conjuncts.extend(self.scope.canonical(&argument, &argument.ty(), span)?);
+        for argument in self.scope.bindings.iter().map(|binding| binding.value.clone()).collect_vec() {
+            conjuncts.extend(self.scope.canonical(&argument, &argument.ty(), Span::default())?);
         }
 
-        // So does the conjunction if no guard is written, since it may be simplified to one of them.
-        let span = conjuncts.first().filter(|_| behavior.guard.is_none()).unwrap_or(&body.guard).span;
+        let span = body.guard.span;
         conjuncts.push(body.guard);
         Ok(Body { guard: Expr::all(conjuncts, span), ..body })
     }

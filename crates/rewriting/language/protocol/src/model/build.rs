@@ -7,13 +7,19 @@ use paramcheck_base::comparison::Comparison;
 use paramcheck_text::source::Span;
 
 use crate::model::{
-    Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Type, VariableId,
+    Arithmetic, Domain, Expr, ExprKind, ExprOrigin, Local, NONE, Place, Protocol, Quantifier, Type,
+    VariableId,
 };
 
 impl Expr {
+    /// Creates an expression of any form.
+    pub fn new(kind: ExprKind, ty: Type, span: Span) -> Expr {
+        Expr { kind, ty, span, origin: ExprOrigin::Model }
+    }
+
     /// Creates a Boolean expression.
     pub fn condition(kind: ExprKind, span: Span) -> Expr {
-        Expr { kind, ty: Type::BOOL, span }
+        Expr::new(kind, Type::BOOL, span)
     }
 
     /// Returns the negation of a Boolean expression.
@@ -25,17 +31,18 @@ impl Expr {
 
     /// Creates a value of a type.
     pub fn constant(value: i64, ty: Type, span: Span) -> Expr {
-        Expr { kind: ExprKind::Constant(value), ty, span }
+        Expr::new(ExprKind::Constant(value), ty, span)
     }
 
     /// Creates a use of a local name.
     pub(crate) fn local(name: &Local, span: Span) -> Expr {
-        Expr { kind: ExprKind::Local(name.id), ty: name.ty.clone(), span }
+        Expr::new(ExprKind::Local(name.id), name.ty.clone(), span)
     }
 
     /// Creates a read of a place whose variable has the type `ty`.
     pub fn read(place: Place, ty: Type) -> Expr {
-        Expr { span: place.span, kind: ExprKind::Read(place), ty }
+        let span = place.span;
+        Expr::new(ExprKind::Read(place), ty, span)
     }
 
     /// Creates a computation on two numbers whose types are ranges.
@@ -44,7 +51,7 @@ impl Expr {
             unreachable!("the types of both operands are ranges")
         };
         let ty = Type::of_results(operator, first, second);
-        Expr { kind: ExprKind::Arithmetic(operator, Box::new([left, right])), ty, span }
+        Expr::new(ExprKind::Arithmetic(operator, Box::new([left, right])), ty, span)
     }
 
     /// Creates a comparison.
@@ -210,11 +217,7 @@ pub fn choice(test: Expr, then: Expr, otherwise: Expr, ty: &Type) -> Expr {
     match test.kind {
         ExprKind::Constant(0) => otherwise,
         ExprKind::Constant(_) => then,
-        _ => Expr {
-            kind: ExprKind::If(Box::new([test, then, otherwise])),
-            ty: ty.clone(),
-            span: Span::default(),
-        },
+        _ => Expr::new(ExprKind::If(Box::new([test, then, otherwise])), ty.clone(), Span::default()),
     }
 }
 

@@ -25,8 +25,22 @@ pub struct Expr {
     pub kind: ExprKind,
     /// A type that contains every value of the expression.
     pub ty: Type,
-    /// The position in the text.
+    /// The position in the text. It serves only for messages, and is empty if nothing in the text corresponds.
     pub span: Span,
+    /// For a conjunct of a guard or an initial condition, the reason why it is there.
+    pub origin: ExprOrigin,
+}
+
+/// The reason why a conjunct is part of a guard or of the initial conditions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExprOrigin {
+    /// The model requires it. Every expression that is not such a conjunct has this origin too.
+    Model,
+    /// It [cuts](super::value_sorts::ValueSorts::cut) the step if the result would exceed the bounds of an instance.
+    Bound,
+    /// It gives this variable its [computed initial value](super::value_sorts::ValueSorts::computed_starts), and
+    /// constrains nothing else. Only a whole initial condition has this origin.
+    ComputedStart(VariableId),
 }
 
 /// The forms of an [`Expr`].
@@ -341,6 +355,14 @@ impl Expr {
             operands.iter().flat_map(Expr::conjuncts).collect()
         } else {
             vec![self]
+        }
+    }
+
+    /// Gives the origin [`ExprOrigin::Bound`] to a condition, and to each of its conjuncts.
+    pub fn mark_as_bound(&mut self) {
+        self.origin = ExprOrigin::Bound;
+        if let ExprKind::And(operands) = &mut self.kind {
+            operands.iter_mut().for_each(Expr::mark_as_bound);
         }
     }
 

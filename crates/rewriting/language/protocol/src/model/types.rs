@@ -182,7 +182,7 @@ impl Protocol {
 
     /// Returns the number of components of `ty`.
     pub fn size_of(&self, ty: TypeId, span: Span) -> Expr {
-        Expr { kind: ExprKind::Size(ty), ty: self.count_type(ty), span }
+        Expr::new(ExprKind::Size(ty), self.count_type(ty), span)
     }
 
     /// Returns the type of the members of each parameter that is a set.

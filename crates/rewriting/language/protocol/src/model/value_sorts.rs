@@ -12,7 +12,7 @@ use paramcheck_rewriting_rules::bounds::ValueKind;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::system::System;
 
-use super::{ActionId, Body, Expr, ExprKind, Initial, Protocol, Type, VariableId, is_same};
+use super::{ActionId, Body, Expr, ExprKind, ExprOrigin, Initial, Protocol, Type, VariableId, is_same};
 
 /// The name of the built-in type of natural numbers, which also indexes sequences.
 pub(crate) const NAT: &str = "nat";
@@ -64,7 +64,7 @@ pub struct ValueSorts {
     /// there are any.
     pub small_architecture: Option<Arc<System>>,
     /// The ideal initial value of each number that is computed from sizes and parameters. It always exists. The variable
-    /// starts with `any`, and has an initial condition with the span of this value.
+    /// starts with `any`, and has an initial condition with the origin [`ExprOrigin::ComputedStart`].
     pub computed_starts: BTreeMap<VariableId, Expr>,
     /// The variables whose assignments have been removed, because [nothing observes them](Protocol::freezing).
     pub frozen: Vec<VariableId>,
@@ -188,21 +188,12 @@ impl Protocol {
             && !self.variables[variable].indices.iter().any(|index| self.is_value_sort(index))
     }
 
-    /// Returns the variable whose [computed initial value](ValueSorts::computed_starts) an initial `condition` states.
-    pub fn started_by(&self, condition: &Expr) -> Option<VariableId> {
-        let mut starts = self.value_sorts.computed_starts.iter();
-        let found = starts.find(|(variable, value)| {
-            value.span == condition.span && condition.mentions(|id| id == **variable)
-        });
-        found.map(|(variable, _)| *variable)
-    }
-
     /// Lets the variables that start with a large or computed number start with any.
     /// That only adds instances and initial states, so
     /// a proof carries over. The new instances are small enough for a prover to sample.
     pub fn forget_large_starts(&mut self) {
         let original = self.clone();
-        self.initial.retain(|condition| original.started_by(condition).is_none());
+        self.initial.retain(|condition| !matches!(condition.origin, ExprOrigin::ComputedStart(_)));
         self.value_sorts.has_free_start = original.may_start_beyond_bounds();
         self.value_sorts.computed_starts.clear();
 

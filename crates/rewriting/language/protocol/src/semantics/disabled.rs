@@ -6,7 +6,7 @@ use paramcheck_text::source::Span;
 
 use super::Interpreter;
 use crate::instance::State;
-use crate::model::{ActionId, Expr, ExprKind, Relation};
+use crate::model::{Action, ActionId, Expr, ExprKind, ExprOrigin, Relation};
 
 /// The first requirement of an action that is not met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,12 +21,15 @@ pub enum Unmet {
     Nothing,
 }
 
-/// Returns the conjuncts of a guard as they are written.
-fn conjuncts(guard: &Expr) -> Vec<&Expr> {
-    let is_inside = |part: &Expr| guard.span.start <= part.span.start && part.span.end <= guard.span.end;
-    match &guard.kind {
-        ExprKind::And(parts) if parts.iter().all(is_inside) => parts.iter().flat_map(conjuncts).collect(),
-        _ => vec![guard],
+/// Returns the conjuncts of a guard that a message can quote. The expansion of a definition is not split.
+fn quotable_conjuncts(guard: &Expr) -> Vec<&Expr> {
+    let ExprKind::And(parts) = &guard.kind else { return vec![guard] };
+    let written = parts.iter().filter(|part| part.origin != ExprOrigin::Bound).collect_vec();
+    let is_inside = |part: &&Expr| guard.span.start <= part.span.start && part.span.end <= guard.span.end;
+    if written.iter().all(is_inside) {
+        written.into_iter().flat_map(quotable_conjuncts).collect()
+    } else {
+        vec![guard]
     }
 }
 
@@ -42,28 +45,41 @@ impl Interpreter<'_> {
     pub fn unmet(&self, action: ActionId, state: &State) -> Result<Vec<(Vec<i64>, Unmet)>, Stop> {
         let action = &self.instance.protocol.actions[action];
         let types = action.parameters.iter().map(|parameter| &parameter.ty).collect_vec();
-        let conjuncts = match action.arrow {
-            Some(_) => action.body.guard.operands().into_iter().flat_map(conjuncts).collect(),
-            None => conjuncts(&action.body.guard),
-        };
         let mut disabled = Vec::new();
         self.choose(&types, &self.known(state), &mut |arguments, _| {
-            let mut unmet = Unmet::Nothing;
-            for (position, conjunct) in conjuncts.iter().enumerate() {
-                if self.holds_for(conjunct, arguments, state)? != Ok(true) {
-                    let is_source = position == 0 && action.arrow.is_some();
-                    unmet = if is_source { Unmet::Source } else { Unmet::Conjunct(conjunct.span) };
-                    break;
-                }
-            }
-            for conjunct in conjuncts.iter().filter(|conjunct| is_link_of_arguments(conjunct)) {
-                if self.holds_for(conjunct, arguments, state)? != Ok(true) {
-                    unmet = Unmet::Link;
-                }
-            }
-            disabled.push((arguments.to_vec(), unmet));
+            disabled.push((arguments.to_vec(), self.first_unmet(action, arguments, state)?));
             Ok(())
         })?;
         Ok(disabled)
+    }
+
+    fn first_unmet(&self, action: &Action, arguments: &[i64], state: &State) -> Result<Unmet, Stop> {
+        let fails = |conjunct: &Expr| -> Result<bool, Stop> {
+            Ok(self.holds_for(conjunct, arguments, state)? != Ok(true))
+        };
+        let guard = &action.body.guard;
+        let conjuncts = guard.conjuncts();
+        for conjunct in &conjuncts {
+            if is_link_of_arguments(conjunct) && fails(conjunct)? {
+                return Ok(Unmet::Link);
+            }
+        }
+        if action.arrow.is_some() && fails(conjuncts[0])? {
+            return Ok(Unmet::Source);
+        }
+
+        // The guard of a transition has the position of the whole transition, which is not worth quoting.
+        let quotable = match &guard.kind {
+            ExprKind::And(parts) if action.arrow.is_some() => {
+                parts.iter().flat_map(quotable_conjuncts).collect()
+            }
+            _ => quotable_conjuncts(guard),
+        };
+        for conjunct in quotable {
+            if conjunct.origin != ExprOrigin::Bound && fails(conjunct)? {
+                return Ok(Unmet::Conjunct(conjunct.span));
+            }
+        }
+        Ok(Unmet::Nothing)
     }
 }

@@ -14,7 +14,7 @@ use paramcheck_text::source::Span;
 use super::evaluate::{Evaluator, compare};
 use super::{Interpreter, Origin, UNSET};
 use crate::instance::{InteractionId, Participant, State, component, reference};
-use crate::model::{ActionId, Expr, ExprKind, Local, Place, Quantifier, Statement};
+use crate::model::{ActionId, Expr, ExprKind, ExprOrigin, Local, Place, Quantifier, Statement};
 
 /// The maximum number of choices of arguments that are examined for one action, and of interactions.
 const MAX_CHOICES: usize = 20_000;
@@ -169,7 +169,7 @@ impl Interpreter<'_> {
             let Some(value) = evaluator.closed(condition)? else { continue };
             let need = match action.arrow {
                 Some(_) if position == 0 => Need::Source,
-                _ if span == action.span && protocol.has_value_sorts() => Need::Bounds,
+                _ if condition.origin == ExprOrigin::Bound => Need::Bounds,
                 _ => Need::Conjunct(span),
             };
             if value == 0 && need != Need::Bounds && evaluator.is_fixed(condition) {

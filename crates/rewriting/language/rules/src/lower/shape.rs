@@ -184,7 +184,7 @@ impl<'a> Builder<'a> {
     fn call(&self, name: &str, arguments: &[&str]) -> Atom {
         let name = self.predicate(name);
         let arguments = self.idents(arguments);
-        Atom { name, initial: None, values: Vec::new(), arguments, span: self.shape.span }
+        Atom { name, initial: None, values: Vec::new(), arguments, part: None, span: self.shape.span }
     }
 
     fn rule(&self, name: &str, parameters: &[&str], bodies: Vec<Body>) -> Rule {
@@ -207,10 +207,10 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// A body that binds `fresh`, creates `x` as a component of `part`, connects `pair`, and goes on with `calls`.
-    fn create(&self, fresh: &[&str], part: &Part, pair: Option<[&str; 2]>, calls: Vec<Atom>) -> Body {
-        let Part { name, initial, values, span, .. } = part.clone();
-        let atom = Atom { name, initial, values, arguments: self.idents(&["x"]), span };
+    /// A body that binds `fresh`, creates `x` as a component of the part numbered `part`, connects `pair`, and goes on with `calls`.
+    fn create(&self, fresh: &[&str], part: usize, pair: Option<[&str; 2]>, calls: Vec<Atom>) -> Body {
+        let Part { name, initial, values, span, .. } = self.shape.parts[part].clone();
+        let atom = Atom { name, initial, values, arguments: self.idents(&["x"]), part: Some(part), span };
         let uses = self.links.iter().filter_map(|&(name, arity)| {
             let arguments = if arity == 1 { self.idents(&["x"]) } else { self.idents(&pair?) };
             let atoms = vec![PortAtom { qualifier: None, name: name.clone(), arguments, span: name.span }];
@@ -256,7 +256,7 @@ impl<'a> Builder<'a> {
             |arguments| (hub.len()..parts.len()).map(move |part| self.call(&part_name(part), arguments));
         let root = match hub {
             [] => self.calls(calls(&[]).collect()),
-            _ => self.create(&["x"], &parts[0], None, calls(&["x"]).collect()),
+            _ => self.create(&["x"], 0, None, calls(&["x"]).collect()),
         };
         let rules = (hub.len()..parts.len()).map(|number| self.group(number, hub));
         [self.rule("System", &[], vec![root])].into_iter().chain(rules).collect()
@@ -267,8 +267,8 @@ impl<'a> Builder<'a> {
         let part = &self.shape.parts[number];
         let name = part_name(number);
         let pair = hub.first().map(|hub| [*hub, "x"]);
-        let last = self.create(&["x"], part, pair, Vec::new());
-        let more = part.is_many.then(|| self.create(&["x"], part, pair, vec![self.call(&name, hub)]));
+        let last = self.create(&["x"], number, pair, Vec::new());
+        let more = part.is_many.then(|| self.create(&["x"], number, pair, vec![self.call(&name, hub)]));
         self.rule(&name, hub, [last].into_iter().chain(more).collect())
     }
 
@@ -280,15 +280,14 @@ impl<'a> Builder<'a> {
         };
         let link = |fresh, part: usize, next, first: &[&str]| {
             let call = self.call(&part_name(next), &[&["y"], first].concat());
-            self.create(fresh, &parts[part], Some(["x", "y"]), vec![call])
+            self.create(fresh, part, Some(["x", "y"]), vec![call])
         };
-        let alone =
-            (first.is_empty() && parts.len() == 1).then(|| self.create(&["x"], &parts[0], None, Vec::new()));
+        let alone = (first.is_empty() && parts.len() == 1).then(|| self.create(&["x"], 0, None, Vec::new()));
         let longer = followers(0).map(|next| link(&["x", "y"], 0, next, &["x"][..first.len()]));
         let mut rules = vec![self.rule("System", &[], alone.into_iter().chain(longer).collect())];
-        for (number, part) in parts.iter().enumerate().filter(|(number, part)| *number > 0 || part.is_many) {
+        for number in (0..parts.len()).filter(|number| *number > 0 || parts[*number].is_many) {
             let closing = first.first().map(|first| ["x", *first]);
-            let last = (number + 1 == parts.len()).then(|| self.create(&[], part, closing, Vec::new()));
+            let last = (number + 1 == parts.len()).then(|| self.create(&[], number, closing, Vec::new()));
             let longer = followers(number).map(|next| link(&["y"], number, next, first));
             rules.push(self.rule(
                 &part_name(number),
@@ -302,8 +301,8 @@ impl<'a> Builder<'a> {
     /// The rules of a tree. `Children` creates no component, so that `above` does not relate siblings.
     fn tree(&self) -> Vec<Rule> {
         // A single part also supplies the root.
-        let parts = self.shape.inside();
-        let [root, node] = [&parts[0], &parts[parts.len() - 1]];
+        let root = 0;
+        let node = self.shape.inside().len() - 1;
         let children = |parent| self.call("Children", &[parent]);
         let child = || self.call("Child", &["parent"]);
         let create = |calls| self.create(&["x"], node, Some(["parent", "x"]), calls);

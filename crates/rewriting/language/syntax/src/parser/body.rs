@@ -352,6 +352,7 @@ fn atom(input: Input<'_>) -> ParseResult<'_, Atom> {
             initial: start_of.states,
             values: start_of.values,
             arguments,
+            part: None,
             span: input.span_from(start),
         },
     ))

@@ -38,7 +38,7 @@ impl Number {
 
     fn exceeds(&self) -> Expr {
         let Some(numbers) = self.may_exceed else { return truth(false) };
-        let size = Expr { kind: ExprKind::Size(numbers), ty: Type::NATURAL, span: self.value.span };
+        let size = Expr::new(ExprKind::Size(numbers), Type::NATURAL, self.value.span);
         compare(self.value.clone(), Comparison::AtLeast, size)
     }
 

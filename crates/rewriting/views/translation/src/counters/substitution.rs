@@ -9,7 +9,8 @@ use itertools::Itertools;
 use paramcheck_rewriting_protocol::lower::compare_count;
 use paramcheck_rewriting_protocol::model::build::{choice, constant, equal};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Body, Domain, Expr, ExprKind, Local, LocalId, Protocol, Response, Statement, Type, VariableId,
+    Arithmetic, Body, Domain, Expr, ExprKind, ExprOrigin, Local, LocalId, Protocol, Response, Statement,
+    Type, VariableId,
 };
 use paramcheck_text::source::Span;
 
@@ -84,7 +85,7 @@ pub(super) fn arithmetic(
         return Err(Inexpressible);
     };
     let ty = Type::of_results(operator, left, right);
-    Ok(Expr { kind: ExprKind::Arithmetic(operator, Box::new(operands)), ty, span })
+    Ok(Expr::new(ExprKind::Arithmetic(operator, Box::new(operands)), ty, span))
 }
 
 /// The rewriting of one step or condition.
@@ -146,6 +147,16 @@ impl Substitution<'_> {
     }
 
     fn expression(&mut self, expression: &mut Expr) -> Replaced {
+        // A computed initial value reads no counter, so only a bound can lose its origin.
+        let is_bound = expression.origin == ExprOrigin::Bound;
+        self.rewrite(expression)?;
+        if is_bound {
+            expression.mark_as_bound();
+        }
+        Ok(())
+    }
+
+    fn rewrite(&mut self, expression: &mut Expr) -> Replaced {
         if let Some(name) = expression.kind.bound_name() {
             self.types.remove(&name.id);
         }

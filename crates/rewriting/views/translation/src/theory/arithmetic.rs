@@ -107,10 +107,7 @@ impl Translation<'_> {
     pub(super) fn note_approximation(&mut self, span: Span) {
         let includes = |outer: Span, inner: Span| outer.start <= inner.start && inner.end <= outer.end;
 
-        // The conditions that lowering derives from a step have the position of that step, and repeat its expressions.
-        if self.protocol.actions.iter().any(|action| action.span == span) {
-            return;
-        }
+        // A condition that lowering derives from a step has no position. It only repeats the expressions of that step.
         let spans = &mut self.approximated.spans;
         if span != Span::default() && !spans.iter().any(|known| includes(*known, span)) {
             spans.retain(|known| !includes(span, *known));

@@ -149,7 +149,7 @@ impl Translation<'_> {
                 Relation::Tree(TreeRelation::Left),
                 vec![build::value(&local), read.clone()],
             ));
-            let count = |kind| Expr { kind, ty: Type::NATURAL, span: read.span };
+            let count = |kind| Expr::new(kind, Type::NATURAL, read.span);
 
             let is_beyond =
                 build::compare(count(ExprKind::Size(numeral.ty)), Comparison::AtMost, value.clone());

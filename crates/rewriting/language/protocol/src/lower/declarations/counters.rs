@@ -14,7 +14,9 @@ use crate::lower::values::expression::{Context, Lowering, Scope};
 use crate::lower::values::numbers::start_with;
 use crate::model::counters::{InitialCount, OUT_OF_RANGE};
 use crate::model::notation::DataType;
-use crate::model::{Expr, ExprKind, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId};
+use crate::model::{
+    Expr, ExprKind, ExprOrigin, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId,
+};
 
 /// Returns `C` if the variables have the type `0..#C`.
 pub(crate) fn bound(protocol: &Protocol, variables: &Variables) -> Lowering<Option<TypeId>> {
@@ -71,7 +73,7 @@ pub(crate) fn initialize(
     if let ExprKind::Constant(constant) = value.kind {
         protocol.variables[counter].initial = Initial::OneOf(vec![constant]);
     } else {
-        start_with(protocol, counter, value.clone(), written.span);
+        start_with(protocol, counter, value.clone(), ExprOrigin::Model, written.span);
     }
 
     let value = Expr { span: written.span, ..value };

@@ -387,7 +387,14 @@ fn ident(text: &str) -> Ident {
 }
 
 fn atom(name: &str, arguments: Vec<Ident>) -> Atom {
-    Atom { name: ident(name), initial: None, values: Vec::new(), arguments, span: Span::default() }
+    Atom {
+        name: ident(name),
+        initial: None,
+        values: Vec::new(),
+        arguments,
+        part: None,
+        span: Span::default(),
+    }
 }
 
 fn body(fresh: Vec<Ident>, atoms: Vec<Atom>) -> Body {

@@ -106,8 +106,8 @@ impl Encoder<'_> {
     pub(super) fn is_defined(&mut self, encoded: &Expr, span: Span) -> Lowering<Expr> {
         let protocol = self.protocol;
         protocol.is_defined(encoded, &mut |part| {
-            let part = Expr { span, ..part };
-            self.charge(&part).map(|()| part)
+            self.charge_at(&part, span)?;
+            Ok(part)
         })
     }
 }

@@ -20,7 +20,7 @@ impl Encoder<'_> {
             ExprKind::Local(_) | ExprKind::Read(_) => {
                 let low = if self.protocol.is_signed(&ideal.ty) { -UNBOUNDED } else { 0 };
                 let atom = self.atom(Some(ideal), &ideal.ty, span)?;
-                Ok(Expr { kind: ExprKind::Value(Box::new(atom)), ty: Type::range(low, UNBOUNDED), span })
+                Ok(Expr::new(ExprKind::Value(Box::new(atom)), Type::range(low, UNBOUNDED), span))
             }
             ExprKind::If(parts) => self.branch(parts, Self::integer),
             ExprKind::Sum(..) => {
@@ -63,7 +63,7 @@ impl Encoder<'_> {
     /// Like [`Encoder::number`], for any number.
     pub(super) fn numbered(&mut self, ideal: &Expr) -> Lowering<Expr> {
         let kind = ExprKind::Numbered(Box::new(self.integer(ideal)?));
-        let number = Expr { kind, ty: ideal.ty.clone(), span: ideal.span };
+        let number = Expr::new(kind, ideal.ty.clone(), ideal.span);
         if self.protocol.is_signed(&ideal.ty) || is_nonnegative(self.protocol, ideal, &[]) {
             return Ok(number);
         }

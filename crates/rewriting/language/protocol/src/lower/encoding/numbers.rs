@@ -143,7 +143,8 @@ impl Encoder<'_> {
     fn count(&mut self, ty: &Type, condition: impl FnOnce(Expr) -> Expr) -> Expr {
         let local = self.fresh(ty.clone());
         let body = condition(build::value(&local));
-        Expr { span: body.span, kind: ExprKind::Sum(local, Box::new(body)), ty: Type::NATURAL }
+        let span = body.span;
+        Expr::new(ExprKind::Sum(local, Box::new(body)), Type::NATURAL, span)
     }
 
     /// Encodes a comparison of natural numbers. It is exact even if a side is outside the instance.

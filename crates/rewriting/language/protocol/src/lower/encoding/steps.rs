@@ -117,7 +117,7 @@ fn step(
             .collect_vec();
         let weakened =
             conjuncts.iter().copied().filter(|conjunct| !conjunct.uses(&unknown)).cloned().collect();
-        let weakened = encoder.expression(&Expr::all(weakened, span))?;
+        let weakened = encoder.expression(&Expr::all(weakened, Span::default()))?;
 
         let mut reasons = vec![build::truth(assigns_any)];
         for parameter in parameters.iter().filter(|parameter| free.contains(&parameter.id)) {
@@ -138,7 +138,7 @@ fn step(
     let (dependent, others): (Vec<_>, Vec<_>) =
         body.guard.conjuncts().into_iter().cloned().partition(|conjunct| conjunct.uses(&unknown));
     if !dependent.is_empty() && dependent.iter().all(|conjunct| holds_beyond(protocol, conjunct, &free)) {
-        let others = encoder.expression(&Expr::all(others, span))?;
+        let others = encoder.expression(&Expr::all(others, Span::default()))?;
         does_choose = encoder.holds(others, span)?;
     }
 
@@ -163,7 +163,10 @@ fn step(
         if !tests.is_empty() {
             block.insert(0, Statement::If(cut, tests, Vec::new()));
         }
-        Expr::all(vec![guard, Expr { span, ..build::not(is_disabled) }], body.guard.span)
+
+        let mut bound = build::not(is_disabled);
+        bound.mark_as_bound();
+        Expr::all(vec![guard, bound], body.guard.span)
     };
     body.block = block;
     let either =

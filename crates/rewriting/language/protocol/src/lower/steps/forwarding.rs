@@ -122,7 +122,7 @@ fn choice(tests: Vec<Expr>, then: Expr, otherwise: Expr) -> Expr {
     } else {
         ExprKind::If(Box::new([Expr::all(tests, span), then, otherwise]))
     };
-    Expr { kind, ty, span }
+    Expr::new(kind, ty, span)
 }
 
 /// Extends the type of a number, so that it includes the range `other`.

@@ -189,7 +189,7 @@ impl Scope<'_> {
         for (at, member) in members.iter().enumerate().skip(1) {
             let ty = chosen.ty.join(&member.ty).expect("the members are numbers");
             let parts = [compared(Comparison::Equal, at), member.clone(), self.copy(&chosen, span)?];
-            chosen = Expr { kind: ExprKind::If(Box::new(parts)), ty, span };
+            chosen = Expr::new(ExprKind::If(Box::new(parts)), ty, span);
         }
 
         // The test comes first, so that every member is evaluated.

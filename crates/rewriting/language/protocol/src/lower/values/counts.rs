@@ -34,7 +34,7 @@ fn count_of(protocol: &Protocol, locals: Vec<Local>, condition: Expr, span: Span
             (None, Some(values)) => Type::range(0, values as i64),
             (None, None) => unreachable!("a count ranges over components or over a finite type"),
         };
-        Expr { kind: ExprKind::Sum(local, Box::new(body)), ty, span }
+        Expr::new(ExprKind::Sum(local, Box::new(body)), ty, span)
     }))
 }
 
@@ -46,7 +46,7 @@ pub(crate) fn sum_of(local: Local, summand: Expr, span: Span) -> Expr {
         Some(ends) => Type::of_results(Arithmetic::Multiply, terms, ends),
         None => summand.ty.clone(),
     };
-    Expr { kind: ExprKind::Sum(local, Box::new(summand)), ty, span }
+    Expr::new(ExprKind::Sum(local, Box::new(summand)), ty, span)
 }
 
 /// Returns the condition that a count is positive.
@@ -140,7 +140,7 @@ impl Scope<'_> {
             let zero = self.adapted(build::integer(0), &summand.ty);
             let Some(ty) = summand.ty.join(&zero.ty) else { unreachable!("0 fits every type of numbers") };
             let kind = ExprKind::If(Box::new([Expr::all(filters, span), summand, zero]));
-            summand = Expr { kind, ty, span: written.span };
+            summand = Expr::new(kind, ty, written.span);
         }
         Ok(locals.into_iter().rfold(summand, |summand, local| sum_of(local, summand, span)))
     }
@@ -232,7 +232,7 @@ impl Scope<'_> {
             Context::Property | Context::Definition => {
                 // Each of several types may have the state.
                 let ty = Type::range(0, MAX_COUNT * places.len() as i64);
-                Ok(Expr { kind: ExprKind::Count(places), ty, span })
+                Ok(Expr::new(ExprKind::Count(places), ty, span))
             }
             Context::Port => Err(not_local(span)),
             Context::Step => {

@@ -22,17 +22,16 @@ use crate::codes;
 use crate::model::notation::{DataType, field_named};
 use crate::model::value_sorts::{INT, NAT};
 use crate::model::{
-    Arithmetic, Domain, Expr, ExprKind, Initial, LocalId, Protocol, Type, UNBOUNDED, VariableId, build,
+    Arithmetic, Domain, Expr, ExprKind, ExprOrigin, Initial, LocalId, Protocol, Type, UNBOUNDED, VariableId,
+    build,
 };
 
 /// Returns `number + offset`.
 pub(crate) fn plus(number: Expr, offset: i64) -> Expr {
     let offset = Expr::constant(offset, number.ty.clone(), number.span);
-    Expr {
-        ty: number.ty.clone(),
-        span: number.span,
-        kind: ExprKind::Arithmetic(Arithmetic::Add, Box::new([number, offset])),
-    }
+    let ty = number.ty.clone();
+    let span = number.span;
+    Expr::new(ExprKind::Arithmetic(Arithmetic::Add, Box::new([number, offset])), ty, span)
 }
 
 /// Returns the condition `number >= least`.
@@ -44,7 +43,9 @@ pub(crate) fn at_least(number: Expr, least: i64) -> Expr {
 
 /// Returns a conditional expression whose branches have the same type.
 pub(crate) fn conditional(test: Expr, then: Expr, otherwise: Expr) -> Expr {
-    Expr { ty: then.ty.clone(), span: then.span, kind: ExprKind::If(Box::new([test, then, otherwise])) }
+    let ty = then.ty.clone();
+    let span = then.span;
+    Expr::new(ExprKind::If(Box::new([test, then, otherwise])), ty, span)
 }
 
 /// Whether an ideal number is evidently not negative. The `signed` names are bound by `let` to one that may be.
@@ -96,22 +97,26 @@ pub(crate) fn is_fixed(protocol: &Protocol, number: &Expr) -> bool {
     }
 }
 
-/// Gives all elements of `variable` an initial `value` that is not a constant, by means of an initial condition.
-pub(crate) fn start_with(protocol: &mut Protocol, variable: VariableId, value: Expr, span: Span) {
+/// Gives all elements of `variable` an initial `value` that is not a constant, by means of an initial condition
+/// with this `origin`.
+pub(crate) fn start_with(
+    protocol: &mut Protocol,
+    variable: VariableId,
+    value: Expr,
+    origin: ExprOrigin,
+    span: Span,
+) {
     let names = protocol.operand_names(variable);
     let current = build::read(protocol, variable, build::values(&names));
     let condition = build::forall(&names, build::equal(current, value));
     protocol.variables[variable].initial = Initial::Any;
-    protocol.initial.push(Expr { span, ..condition });
+    protocol.initial.push(Expr { span, origin, ..condition });
 }
 
 /// Gives a range to an ideal number of an unbounded type.
 fn with_range(number: Expr) -> Expr {
-    Expr {
-        span: number.span,
-        kind: ExprKind::Value(Box::new(number)),
-        ty: Type::range(-UNBOUNDED, UNBOUNDED),
-    }
+    let span = number.span;
+    Expr::new(ExprKind::Value(Box::new(number)), Type::range(-UNBOUNDED, UNBOUNDED), span)
 }
 
 /// Gives the unbounded type `ty` to a number of a range.
@@ -125,7 +130,7 @@ fn with_type(number: Expr, ty: &Type) -> Expr {
         }
         _ => ExprKind::Arithmetic(Arithmetic::Add, Box::new([Expr::constant(0, ty.clone(), span), number])),
     };
-    Expr { kind, ty: ty.clone(), span }
+    Expr::new(kind, ty.clone(), span)
 }
 
 impl Scope<'_> {
@@ -253,11 +258,8 @@ impl Scope<'_> {
             if left.ty != right.ty {
                 return Err(self.mismatch(&right, &left.ty));
             }
-            return Ok(Expr {
-                ty: left.ty.clone(),
-                kind: ExprKind::Arithmetic(operator, Box::new([left, right])),
-                span,
-            });
+            let ty = left.ty.clone();
+            return Ok(Expr::new(ExprKind::Arithmetic(operator, Box::new([left, right])), ty, span));
         };
 
         // An operation on constants is a constant, as initial values require.
@@ -325,6 +327,6 @@ impl Scope<'_> {
         }
 
         let test = Expr::compare(self.copy(&left, span)?, comparison, self.copy(&right, span)?, span);
-        Ok(Expr { kind: ExprKind::If(Box::new([test, left, right])), ty, span })
+        Ok(Expr::new(ExprKind::If(Box::new([test, left, right])), ty, span))
     }
 }

@@ -331,7 +331,7 @@ impl Scope<'_> {
 
             leaves.push(match (then, otherwise, ty.clone()) {
                 (Value::Scalar(then), Value::Scalar(otherwise), DataType::Scalar(ty)) => {
-                    Expr { kind: ExprKind::If(Box::new([condition, *then, *otherwise])), ty, span }.into()
+                    Expr::new(ExprKind::If(Box::new([condition, *then, *otherwise])), ty, span).into()
                 }
                 (Value::Sequence(then), Value::Sequence(otherwise), DataType::Sequence(element)) => {
                     Sequence {

@@ -116,6 +116,7 @@ fn body() -> impl Strategy<Value = Body> {
             initial,
             values: Vec::new(),
             arguments,
+            part: None,
             span: NOWHERE,
         });
     (names(0), interactions(0), forbids(), vec(atom, 1..5)).prop_map(

@@ -303,6 +303,7 @@ fn architecture(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Item> {
         initial,
         values,
         arguments,
+        part: None,
         span,
     });
     let rule = (name(), vec(atom, 1..3)).prop_map(|(head, atoms)| {
