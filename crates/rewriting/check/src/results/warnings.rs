@@ -331,7 +331,6 @@ fn excluded_sizes(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic>
     let is_count =
         |part: &Expr| matches!(part.kind, ExprKind::Size(_) | ExprKind::Sum(..) | ExprKind::Count(_));
     let counting = conditions.iter().find(|condition| condition.contains(&is_count));
-    let mut doubt = counting.map(|condition| (condition.span, "this depends on the size".to_owned()));
 
     let mut starts = Starts::default();
     for size in PROBED_SIZES {
@@ -344,13 +343,12 @@ fn excluded_sizes(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic>
         if let Some(warning) = vacuous_instance(model, &starts) {
             return Some(warning);
         } else if probed == Err(NotBuilt::Stopped(Stop::Work)) {
-            let label = format!("a brief search found none with {}", sizes::of_tree(system, net.tree()));
-            doubt.get_or_insert((model.initial_span(), label));
+            // That shows nothing, and larger instances are harder still.
             break;
         }
     }
 
-    let (span, label) = doubt?;
-    let warning = Diagnostic::new(&VACUOUS_INSTANCE, "some instances may have no initial state", span, label);
+    let message = "some instances may have no initial state";
+    let warning = Diagnostic::new(&VACUOUS_INSTANCE, message, counting?.span, "this depends on the size");
     Some(warning.help("every property would hold there vacuously; state a bound on the size with `assume`"))
 }

@@ -110,6 +110,8 @@ enum Pattern {
     Constant(i64),
     /// One value if all arguments are first components, and another otherwise.
     Leader { first: i64, others: i64 },
+    /// One value if the argument at `position` is the first component, and another otherwise.
+    Owned { position: usize, first: i64, others: i64 },
     /// The value that the atom of [`Order::From`] gives the first component. Those of the others are unknown.
     Declared(i64),
     /// A reference to the argument at this position.
@@ -179,7 +181,9 @@ impl<'a> StartSearch<'a> {
             let values = if is_constant { &mut constants } else { &mut others };
             match patterns.last() {
                 Some(&(Pattern::Constant(value) | Pattern::Declared(value))) => values.push((sort, value)),
-                Some(&Pattern::Leader { first, others }) => values.extend([(sort, first), (sort, others)]),
+                Some(&(Pattern::Leader { first, others } | Pattern::Owned { first, others, .. })) => {
+                    values.extend([(sort, first), (sort, others)]);
+                }
                 Some(
                     Pattern::Argument(_) | Pattern::Distinct(_) | Pattern::Order(_) | Pattern::Subset(_),
                 )
@@ -244,6 +248,13 @@ impl<'a> StartSearch<'a> {
             patterns.extend(
                 parameters.filter(|position| self.is_cardinality(*position, ty)).map(Pattern::Subset),
             );
+        }
+        if arguments.len() > 1 {
+            for position in 0..arguments.len() {
+                for pair in constants.iter().copied().permutations(2).take(MAX_VALUES) {
+                    patterns.push(Pattern::Owned { position, first: pair[0], others: pair[1] });
+                }
+            }
         }
 
         // A pattern must suit every atom, since any of them may have created the component.
@@ -619,7 +630,9 @@ impl Pattern {
             Initial::Owner => matches!(self, Pattern::Argument(0)),
             Initial::OneOf(values) => match self {
                 Pattern::Constant(value) => values.contains(&value),
-                Pattern::Leader { first, others } => values.contains(&first) && values.contains(&others),
+                Pattern::Leader { first, others } | Pattern::Owned { first, others, .. } => {
+                    values.contains(&first) && values.contains(&others)
+                }
                 Pattern::Argument(_)
                 | Pattern::Distinct(_)
                 | Pattern::Order(_)
@@ -633,7 +646,8 @@ impl Pattern {
         Some(match self {
             Pattern::Constant(value) => value,
             Pattern::Leader { first, .. } if arguments.iter().all(|argument| *argument == FIRST) => first,
-            Pattern::Leader { others, .. } => others,
+            Pattern::Owned { position, first, .. } if arguments[position] == FIRST => first,
+            Pattern::Leader { others, .. } | Pattern::Owned { others, .. } => others,
             Pattern::Argument(position) => arguments[position],
             // The positions of different types are unrelated, so their values must not interleave.
             Pattern::Distinct(ty) => (ty.index() as i64 + 1) * END + arguments[0],

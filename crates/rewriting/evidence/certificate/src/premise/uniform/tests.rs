@@ -38,6 +38,7 @@ fn the_usual_idioms_exclude_no_instance() {
         "init forall p, q, r in P: (p.le[q] | q.le[p]) & (p.le[q] & q.le[p] => p == q) & (p.le[q] & q.le[r] => p.le[r]);",
         "assume #P >= 2; init exists p, q in P: p.b & !q.b;",
         "init forall p in P: p.to != none & p.to.b;",
+        "init forall p, q in P: p.le[q] <=> q.to == p;",
         "var first: P = any; init forall p in P: !(p left of first);",
         "var top: P = any; init forall p in P: !(top left of p);",
         "var top: P = any; init forall p, q in P: p.le[top] & (p.le[q] | q.le[p]) & (p.le[q] & q.le[p] => p == q);",
@@ -50,6 +51,7 @@ fn the_usual_idioms_exclude_no_instance() {
 fn bounds_on_the_size_are_never_missed() {
     for declarations in [
         "init n == #P;",
+        "init forall p, q in P: (p.le[q] <=> q.to == p) & q.to != none & !q.le[q];",
         "init #P != 500;",
         "var only: P = any; init forall p in P: !(p left of only) & !(only left of p);",
         "var x: nat = any; init x > 0;",
@@ -109,6 +111,30 @@ fn small_instances_confirm_every_claim() {
         }
     }
     assert!(claims > 150, "{claims}");
+}
+
+#[test]
+fn small_instances_confirm_the_claims_about_relations() {
+    let atoms = ["p == q", "p.le[q]", "!q.le[p]", "p.le[p]", "q.to == p", "p.to != q"];
+    let mut claims = 0;
+    for (pair, operator, outer, inner) in itertools::iproduct!(
+        atoms.iter().combinations(2),
+        ["&", "<=>"],
+        ["forall", "exists"],
+        ["forall", "exists"]
+    ) {
+        let text = format!(
+            "component P {{ var le[P]: bool = any; var to: P = any; }} system many P;
+             init {outer} p in P: {inner} q in P: ({}) {operator} ({});",
+            pair[0], pair[1]
+        );
+        let protocol = protocol(&text);
+        if every_instance_starts(&protocol) {
+            claims += 1;
+            assert!((1..=3).all(|size| has_initial_state(&protocol, size)), "{text}");
+        }
+    }
+    assert!(claims > 60, "{claims}");
 }
 
 fn has_initial_state(protocol: &Protocol, size: usize) -> bool {
