@@ -643,6 +643,14 @@ export type Explanation = {
 /** The fairness assumption, which restricts the infinite runs on which liveness properties are checked. */
 export type Fairness = "none" | "weak" | "strong";
 
+/** A conjunct of an invariant that is false in the last state of a trace. */
+export type FalseConjunct = {
+  /** The conjunct as it is written, on one line. */
+  condition: string;
+  /** The name of the definition or of the other property in which it is written, if any. */
+  definition?: string | null;
+};
+
 /** The models that are served: the built-in examples, a folder, or one file. */
 export type Gallery = {
   /** Whether the models are files, which the call `save` can change. */
@@ -1067,6 +1075,8 @@ export type Trace = {
     /** The description of the error. */
     message: string;
   };
+  /** The part of the violated invariant that is false for the witnesses. Replay ignores it, and computes it again. */
+  false_conjunct?: FalseConjunct | null;
   /** The initial value of each variable. */
   initial: Array<Value>;
   /** The instance of a parameterized model, as accepted by `--tree`. */
@@ -1120,7 +1130,7 @@ export type Wait = {
   awaits_shared: boolean;
   /** The false condition, or the ports that the awaited agents do not offer. */
   needs: Array<string>;
-  /** The action, the transition or the port; absent if no step would change the agents. */
+  /** The action, the transition or the port; absent if no step was found that would change the agents. */
   step?: string | null;
   /** The wait, as a short phrase. */
   text: string;

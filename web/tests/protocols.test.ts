@@ -55,6 +55,7 @@ scenario("the variables of a protocol follow its runs", async (page) => {
   assert.deepEqual(await texts(page, ".shared .is-changed .state"), ["Item#2", "2"]);
   assert.deepEqual(await arrows(page), ["top", "Item#2.below"]);
   assert.equal(await count(page, ".of-architecture .component.is-witness"), 1);
+  await see(page, ".violation", "Witnesses: i = Item#2.");
   await shoot(page, "protocol-violated");
 
   await press(page, "Open in simulator");
@@ -307,11 +308,21 @@ const cutAfter = (page: Page, kind: string) =>
     await route.fulfill({ response, body: [...early, '{"event":"done"}', ""].join("\n") });
   });
 
+scenario("a violated invariant names its false conjunct", async (page) => {
+  await page.goto(server.address);
+  const text = `${STACK} def fresh(i: Item) = !i.pushed; invariant new_items = height <= 1 & forall i in Item: i.below == none & fresh(i);`;
+  await upload(page, "Open a file", "stack.rws", text);
+  await open(page, "new_items", "violated");
+  await see(page, ".violation", "!i.pushed in fresh is false. Witnesses: i = Item#1.");
+});
+
 scenario("a counterexample to induction is shown before the verdict", async (page) => {
   await cutAfter(page, "interim");
   await page.goto(server.address);
   await upload(page, "Open a file", "store.rws", read("tests/cases/rewriting/relational/shard-pull.rws"));
-  const header = page.locator(".property h2 button", { hasText: "a step violates" }).first();
+  const header = page
+    .locator(".property h2 button", { hasText: "counterexample to induction: a step violates" })
+    .first();
   if ((await header.getAttribute("aria-expanded")) !== "true") await header.click();
   await see(page, ".induction mark", "→");
   await see(page, ".failing li", "is not preserved by");

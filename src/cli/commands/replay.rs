@@ -60,6 +60,7 @@ impl Run for Arguments {
         let Traced { subject, mut trace, .. } = Traced::open(session, &input, path, &self.properties)?;
         let (outcome, description) = match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
             Ok(replayed) => {
+                trace.false_conjunct.clone_from(&replayed.trace.false_conjunct);
                 trace.stuck.clone_from(&replayed.trace.stuck);
                 judge(&replayed)
             }
@@ -68,6 +69,7 @@ impl Run for Arguments {
                 trace.steps.truncate(replayed);
                 trace.end = End::Open;
                 trace.witnesses.clear();
+                trace.false_conjunct = None;
                 trace.stuck = None;
                 (Acceptance::Rejected, format!("after {}: {message}", plural(replayed, "step")))
             }

@@ -74,7 +74,8 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
         steps: _,
         end: _,
         witnesses: _,
-        // Replay computes this field again.
+        // Replay computes these fields again.
+        false_conjunct: _,
         stuck: _,
     } = trace;
     forge("an instance", &|trace| trace.instance = trace.instance.take().xor(Some("A.1".to_owned())));

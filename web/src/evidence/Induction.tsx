@@ -24,6 +24,13 @@ export function statesOf(details: Detail[]): Shown[] {
     .map(({ key, value }) => ({ ...(value as Counterexample), isReachable: key === "reachable-state" }));
 }
 
+const kindOf = (isReachable: boolean) => (isReachable ? "reachable state" : "counterexample to induction");
+
+/** Describes a state in one line. Its summary alone would read as a violation. */
+export function headline({ isReachable, summary }: Shown) {
+  return `${kindOf(isReachable)}: ${summary}`;
+}
+
 /** Returns the lines that say which part of a liveness proof is missing. */
 export function gapOf(details: Detail[]) {
   const lines = details.find(({ key }) => key === "ranking")?.text.split("\n") ?? [];
@@ -97,7 +104,7 @@ function Table({ rows }: { rows: Row[] }) {
 export function Induction({ summary, state, facts, isReachable }: Shown) {
   return (
     <div class="induction stack">
-      <h3>{isReachable ? "Reachable state" : "Counterexample to induction"}</h3>
+      <h3>{capitalized(kindOf(isReachable))}</h3>
       <p>
         <Prose text={capitalized(summary)} />.
         {!isReachable && " This state satisfies all invariants, but may be unreachable."}

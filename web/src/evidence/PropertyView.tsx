@@ -8,7 +8,7 @@ import { Prose } from "../parts/Prose";
 import { duration, finding } from "../util/words";
 import { Advice } from "./Advice";
 import { Certificate, Explained, Remarks } from "./Explained";
-import { FailingSteps, gapOf, Induction, notesOf, statesOf } from "./Induction";
+import { FailingSteps, gapOf, headline, Induction, notesOf, statesOf } from "./Induction";
 import type { Source } from "./source";
 import { Violated } from "./Violated";
 
@@ -54,7 +54,7 @@ export function PropertyView({
   const details = outcome?.result.details ?? [];
   const early = current ? [] : interim;
   const earlyRemarks = [...gapOf(early), ...notesOf(early)];
-  const activity = [statesOf(early)[0]?.summary ?? earlyRemarks[0], progress].filter(Boolean).join("; ");
+  const activity = [statesOf(early).map(headline)[0] ?? earlyRemarks[0], progress].filter(Boolean).join("; ");
   const repeatsName = [listed.property, `pattern ${listed.property}`].includes(listed.formula);
   const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (

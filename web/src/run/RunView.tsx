@@ -12,6 +12,7 @@ import { snapshotOf, nameOf, type Snapshot } from "./snapshot";
 import { LoopNote, Player, type Positioned } from "./Player";
 import { StateTable } from "./StateTable";
 import { StepList } from "./StepList";
+import { Violation } from "./Violation";
 import { Waits } from "./Waits";
 
 const MAX_INITIAL_VALUES = 4;
@@ -51,6 +52,7 @@ export function RunView({ marks, onPick, children, isChartFirst = false, ...posi
     <div class="stack" ref={box}>
       <Player {...positioned} onPlay={revealFirstPicture} />
       <LoopNote run={run} />
+      <Violation {...positioned} />
       <Waits {...positioned} />
       {isChartFirst && chart}
       <div class="stage">

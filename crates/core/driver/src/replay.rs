@@ -37,12 +37,14 @@ pub fn record<S: Semantics>(
         state = next;
     }
     let initial = semantics.values(&run.initial);
+    let false_conjunct = property.and_then(|property| semantics.false_conjunct(&state, property));
     let stuck = semantics.stuck(&state, &run.end, property);
     Ok(Trace {
         property: property.cloned(),
         initial,
         steps,
         end: run.end.clone(),
+        false_conjunct,
         stuck,
         ..semantics.header()
     })

@@ -36,4 +36,6 @@ pub use result::{
 };
 pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};
 pub use settings::{Fairness, Schedule, Settings};
-pub use trace::{Change, Contents, End, Event, Form, Participant, Step, Stuck, Trace, Value, Variable, Wait};
+pub use trace::{
+    Change, Contents, End, Event, FalseConjunct, Form, Participant, Step, Stuck, Trace, Value, Variable, Wait,
+};

@@ -7,7 +7,9 @@ use std::ops::Range;
 
 use paramcheck_base::limits::{Budget, Stop};
 
-use crate::{Change, End, Event, Failure, Property, PropertyId, Step, Stuck, Trace, Value, Variable};
+use crate::{
+    Change, End, Event, Failure, FalseConjunct, Property, PropertyId, Step, Stuck, Trace, Value, Variable,
+};
 
 /// The operational semantics of one system, as its language defines it. It never uses an engine's packed
 /// states, so replaying a trace on it is an independent check of the engine.
@@ -131,6 +133,12 @@ pub trait Semantics {
         _budget: &Budget,
     ) -> Result<bool, Halt> {
         Ok(false)
+    }
+
+    /// Returns the conjunct of `property` that is false in the `last` state of a run, if it is an invariant with several.
+    /// By default, there is none.
+    fn false_conjunct(&self, _last: &Self::State, _property: &Property) -> Option<FalseConjunct> {
+        None
     }
 
     /// Explains the deadlock in the `last` state of a run, if there is one that matters to `property`. By default, a

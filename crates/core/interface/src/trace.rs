@@ -35,6 +35,9 @@ pub struct Trace {
     /// The agents that witness the violation: those that satisfy the error condition, or those that starve.
     #[serde(default)]
     pub witnesses: Vec<String>,
+    /// The part of the violated invariant that is false for the witnesses. Replay ignores it, and computes it again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub false_conjunct: Option<FalseConjunct>,
     /// The explanation of a deadlock in the last state. Replay ignores it, and computes it again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stuck: Option<Stuck>,
@@ -55,6 +58,7 @@ impl Trace {
             steps: Vec::new(),
             end: End::Open,
             witnesses: Vec::new(),
+            false_conjunct: None,
             stuck: None,
         }
     }
@@ -65,6 +69,16 @@ impl Trace {
         self.steps.iter().take(steps).for_each(|step| step.apply(&mut values));
         values
     }
+}
+
+/// A conjunct of an invariant that is false in the last state of a trace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct FalseConjunct {
+    /// The conjunct as it is written, on one line.
+    pub condition: String,
+    /// The name of the definition or of the other property in which it is written, if any.
+    pub definition: Option<String>,
 }
 
 /// The agents that can never move again, and what they wait for.
@@ -91,7 +105,7 @@ pub struct Wait {
     pub awaited: Vec<String>,
     /// Whether a global variable keeps the step disabled.
     pub awaits_shared: bool,
-    /// The action, the transition or the port; absent if no step would change the agents.
+    /// The action, the transition or the port; absent if no step was found that would change the agents.
     pub step: Option<String>,
     /// The false condition, or the ports that the awaited agents do not offer.
     pub needs: Vec<String>,

@@ -3,6 +3,7 @@
 //! The variables of a trace are the [entries](Entry) of the instance.
 
 mod condition;
+mod invariants;
 pub(crate) mod termination;
 pub(crate) mod validation;
 pub(crate) mod waits;
@@ -15,8 +16,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
-    Bug, Change, CheckResult, Contents, Decided, Detail, Enabled, End, Event, Form, Halt, Participant,
-    Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace, Truth, Value, Variable,
+    Bug, Change, CheckResult, Contents, Decided, Detail, Enabled, End, Event, FalseConjunct, Form, Halt,
+    Participant, Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace, Truth, Value, Variable,
 };
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State};
@@ -679,6 +680,15 @@ impl Semantics for Reference<'_> {
             }
             (Goal::Safety(Violation::Fault) | Goal::Temporal(_), _) => Ok(false),
         }
+    }
+
+    fn false_conjunct(&self, last: &Concrete, property: &Property) -> Option<FalseConjunct> {
+        invariants::false_conjunct(
+            self.model,
+            &self.interpreter,
+            self.model.find(&property.name)?,
+            &last.values,
+        )
     }
 
     fn stuck(&self, last: &Concrete, end: &End, property: Option<&Property>) -> Option<Stuck> {

@@ -1,7 +1,7 @@
 //! Formats traces and states.
 
 use itertools::Itertools;
-use paramcheck_interface::{Contents, End, Step, Trace, Value, Variable, Wait};
+use paramcheck_interface::{Contents, End, FalseConjunct, Step, Trace, Value, Variable, Wait};
 use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 
@@ -76,6 +76,10 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
         text += &waits(&stuck.waits, is_full, margins.indented(2));
     }
 
+    if let Some(FalseConjunct { condition, definition }) = &trace.false_conjunct {
+        let place = definition.as_ref().map(|name| format!(", in `{name}`")).unwrap_or_default();
+        text += &margins.wrap(&format!("false conjunct: `{condition}`{place}"));
+    }
     let are_stuck = trace.stuck.as_ref().is_some_and(|stuck| stuck.agents == trace.witnesses);
     if !trace.witnesses.is_empty() && !are_stuck {
         text += &margins.wrap(&format!("witnesses: {}", trace.witnesses.join(", ")));

@@ -181,6 +181,10 @@ impl Reporter<'_> {
     /// other states than its source are omitted.
     fn reasons(&self, action: ActionId, is_relevant: impl Fn(&[i64]) -> bool) -> Result<Vec<String>, Stop> {
         let instance = self.interpreter.instance;
+        if instance.protocol.actions[action].is_switched_off() {
+            return Ok(Vec::new());
+        }
+
         let mut unmet = self.interpreter.unmet(action, self.state)?;
         unmet.retain(|(_, reason)| *reason != Unmet::Link);
         let choices = unmet.len();
@@ -216,7 +220,8 @@ impl Reporter<'_> {
         let reasons: Vec<_> =
             instance.protocol.actions.indices().map(|action| self.reasons(action, |_| true)).try_collect()?;
         let mut texts = reasons.concat();
-        let mut actions = instance.protocol.actions.iter().zip(&reasons);
+        let mut actions =
+            instance.protocol.actions.iter().zip(&reasons).filter(|(action, _)| !action.is_switched_off());
         if actions.any(|(action, reasons)| action.arrow.is_some() && reasons.is_empty()) {
             texts.push("the other steps begin in states that no component is in".to_owned());
         }

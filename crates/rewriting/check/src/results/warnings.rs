@@ -214,7 +214,7 @@ pub(crate) fn idle_actions(
         .protocol
         .actions
         .enumerate()
-        .filter(|(id, action)| !enabled.contains(id) && !is_switched_off(action));
+        .filter(|(id, action)| !enabled.contains(id) && !action.is_switched_off());
     let mut idle =
         unseen.map(|(_, action)| action).take(if is_expected { 1 } else { usize::MAX }).collect_vec();
     if model.selected.is_none() {
@@ -251,41 +251,12 @@ pub(crate) fn idle_within_bounds(
 ) -> Option<String> {
     let mut names = Vec::new();
     for (id, action) in model.protocol.actions.enumerate() {
-        if !is_switched_off(action) && !seen.enabling_sizes(id).any(&is_cited) {
+        if !action.is_switched_off() && !seen.enabling_sizes(id).any(&is_cited) {
             names.push(format!("`{}`", action.name));
         }
     }
     (!names.is_empty())
         .then(|| format!("{} never fired in the searches within these bounds", words::listed(&names)))
-}
-
-/// Whether constants alone disable an action, as in `when BUG == 1`. That is intended.
-fn is_switched_off(action: &Action) -> bool {
-    constant_truth(&action.body.guard) == Some(false)
-}
-
-/// Returns the value of a condition, if its constants determine it.
-fn constant_truth(condition: &Expr) -> Option<bool> {
-    match &condition.kind {
-        ExprKind::Constant(value) => Some(*value != 0),
-        ExprKind::Not(operand) => Some(!constant_truth(operand)?),
-        ExprKind::Compare(comparison, operands) => match [&operands[0].kind, &operands[1].kind] {
-            [ExprKind::Constant(left), ExprKind::Constant(right)] => {
-                Some(comparison.holds(left.abs_diff(i64::MIN), right.abs_diff(i64::MIN)))
-            }
-            _ => None,
-        },
-        ExprKind::And(operands) | ExprKind::Or(operands) => {
-            let decisive = matches!(condition.kind, ExprKind::Or(_));
-            let values = operands.iter().map(constant_truth).collect_vec();
-            if values.contains(&Some(decisive)) {
-                Some(decisive)
-            } else {
-                (!values.contains(&None)).then_some(!decisive)
-            }
-        }
-        _ => None,
-    }
 }
 
 /// Returns a condition that holds wherever an action is enabled. It ignores the parameters of infinite types.

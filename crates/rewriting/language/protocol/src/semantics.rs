@@ -9,6 +9,7 @@
 
 mod arguments;
 mod arithmetic;
+mod conjuncts;
 mod disabled;
 mod entries;
 mod evaluate;

@@ -213,13 +213,15 @@ impl<'a> Encoder<'a> {
             ExprKind::Numbered(_) => unreachable!("no ideal expression has this form"),
             ExprKind::Read(place) => self.read(place)?,
             ExprKind::Not(inner) => build::not(self.expression(inner)?),
-            ExprKind::And(operands) => self.junction(true, operands)?,
-            ExprKind::Or(operands) => self.junction(false, operands)?,
+            ExprKind::And(operands) => return self.junction(true, operands, ideal.span),
+            ExprKind::Or(operands) => return self.junction(false, operands, ideal.span),
             ExprKind::Compare(Comparison::Equal, sides) if is_same(&sides[0], &sides[1], &[]) => {
                 self.evaluation(&sides[0])?
             }
             ExprKind::Compare(..) if facts::compares_numbers(self.protocol, ideal) => {
-                self.comparison(ideal)?
+                let mut test = self.comparison(ideal)?;
+                test.place_at(ideal.span);
+                test
             }
             ExprKind::Compare(_, sides) if self.protocol.is_signed(&sides[0].ty) => {
                 self.operands(ideal, Self::integer)?
@@ -273,7 +275,7 @@ impl<'a> Encoder<'a> {
     }
 
     /// Encodes a conjunction (`is_all`) or a disjunction.
-    fn junction(&mut self, is_all: bool, operands: &[Expr]) -> Lowering<Expr> {
+    fn junction(&mut self, is_all: bool, operands: &[Expr], span: Span) -> Lowering<Expr> {
         let known = self.facts.len();
         let mut encoded = Vec::new();
         for operand in operands {
@@ -284,10 +286,11 @@ impl<'a> Encoder<'a> {
 
         encoded.retain(|operand| !build::is(operand, is_all));
         Ok(match encoded.len() {
-            0 => build::truth(is_all),
+            0 => Expr { span, ..build::truth(is_all) },
+            // It keeps its position, so that a message does not quote the operands that never matter.
             1 => encoded.remove(0),
-            _ if is_all => build::condition(conjunction(encoded)),
-            _ => build::condition(ExprKind::Or(encoded)),
+            _ if is_all => Expr::condition(conjunction(encoded), span),
+            _ => Expr::any(encoded, span),
         })
     }
 

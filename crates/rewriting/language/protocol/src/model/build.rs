@@ -22,6 +22,21 @@ impl Expr {
         Expr::new(kind, Type::BOOL, span)
     }
 
+    /// Moves a condition that is written as one test to `span`, along with the tests of which it is composed. A message
+    /// about any of them then quotes the written test.
+    pub(crate) fn place_at(&mut self, span: Span) {
+        match &mut self.kind {
+            // Its position is that of its runtime error.
+            ExprKind::Present(_) => return,
+            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) => inner.place_at(span),
+            ExprKind::And(parts) | ExprKind::Or(parts) => {
+                parts.iter_mut().for_each(|part| part.place_at(span))
+            }
+            _ => {}
+        }
+        self.span = span;
+    }
+
     /// Returns the negation of a Boolean expression.
     #[must_use]
     pub fn negated(self) -> Expr {

@@ -5,6 +5,7 @@ use paramcheck_base::limits::Stop;
 use paramcheck_text::source::Span;
 
 use super::Interpreter;
+use super::conjuncts::without_constants;
 use crate::instance::State;
 use crate::model::{Action, ActionId, Expr, ExprKind, ExprOrigin, Relation};
 
@@ -77,7 +78,7 @@ impl Interpreter<'_> {
         };
         for conjunct in quotable {
             if conjunct.origin != ExprOrigin::Bound && fails(conjunct)? {
-                return Ok(Unmet::Conjunct(conjunct.span));
+                return Ok(Unmet::Conjunct(without_constants(conjunct).span));
             }
         }
         Ok(Unmet::Nothing)

@@ -483,7 +483,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Binds `local` to the first value for which `body` has the value `truth`, and returns it.
-    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> {
+    pub(super) fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> {
         for value in self.range(local, body, (!truth).into())? {
             self.bind(local, value);
             if self.holds(body)? == truth {

@@ -11,6 +11,7 @@ use paramcheck_rewriting_rules::component::PortId;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::source::Span;
 
+use super::conjuncts::{Conjunct, split};
 use super::evaluate::{Evaluator, compare};
 use super::{Interpreter, Origin, UNSET};
 use crate::instance::{InteractionId, Participant, State, component, reference};
@@ -97,21 +98,6 @@ pub enum Readiness {
     NotReady,
     /// The guard does not read the component.
     Untested,
-}
-
-/// A conjunct of a guard, with the position of its text.
-struct Conjunct<'a> {
-    condition: &'a Expr,
-    span: Span,
-}
-
-/// Splits `condition` into conjuncts, even inside definitions. One without a position gets that of the `outer` one.
-fn split<'a>(condition: &'a Expr, outer: Span, conjuncts: &mut Vec<Conjunct<'a>>) {
-    let span = if condition.span == Span::default() { outer } else { condition.span };
-    match &condition.kind {
-        ExprKind::And(parts) => parts.iter().for_each(|part| split(part, span, conjuncts)),
-        _ => conjuncts.push(Conjunct { condition, span }),
-    }
 }
 
 impl Interpreter<'_> {

@@ -264,7 +264,9 @@ impl Scope<'_> {
         for (local, is_included) in bound.into_iter().rev() {
             let kind = match (is_included, quantifier) {
                 (None, _) => body.kind,
-                (Some(is_included), Quantifier::Forall) => ExprKind::Or(vec![is_included.negated(), body]),
+                (Some(is_included), Quantifier::Forall) => {
+                    ExprKind::Or(vec![Expr { span, ..is_included.negated() }, body])
+                }
                 (Some(is_included), Quantifier::Exists) => ExprKind::And(vec![is_included, body]),
             };
             body = Expr::quantified(quantifier, local, Expr::condition(kind, written.span), span);

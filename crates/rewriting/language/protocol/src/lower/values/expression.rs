@@ -304,7 +304,11 @@ impl<'a> Scope<'a> {
             Kind::Size(set) => self.set_size(set, span),
             Kind::Aggregate(Aggregate::Count, binder, body) => self.cardinality(binder, body, span),
             Kind::Aggregate(Aggregate::Sum, binder, body) => self.summation(binder, body, span),
-            Kind::In(operands) => self.membership(operands, span),
+            Kind::In(operands) => {
+                let mut test = self.membership(operands, span)?;
+                test.place_at(span);
+                Ok(test)
+            }
             _ => self.operation(expression),
         }
     }

@@ -36,14 +36,16 @@ impl Scope<'_> {
                     let premise = self.condition(left);
                     let (premise, conclusion) =
                         self.independently(premise, |scope| scope.condition(right))?;
-                    ExprKind::Or(vec![premise.negated(), conclusion])
+                    ExprKind::Or(vec![Expr { span, ..premise.negated() }, conclusion])
                 }
                 (Operator::Iff, [left, right]) => ExprKind::Compare(
                     Comparison::Equal,
                     Box::new([self.condition(left)?, self.condition(right)?]),
                 ),
                 (Operator::Compare(comparison @ (Comparison::Equal | Comparison::NotEqual)), operands) => {
-                    self.equation(*comparison, operands, span)?.kind
+                    let mut test = self.equation(*comparison, operands, span)?;
+                    test.place_at(span);
+                    test.kind
                 }
                 (Operator::Compare(comparison), operands) => self.comparison(*comparison, operands, span)?,
                 (Operator::Related(relation), operands) => {
