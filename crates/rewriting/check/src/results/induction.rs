@@ -409,6 +409,11 @@ fn abstractions(translation: &Translation<'_>) -> Option<String> {
     (!all.is_empty()).then(|| format!("for all sizes, the prover {}", words::listed(&all)))
 }
 
+/// Words the remark that a diagnosis is about another property. The diagnosed one may be false even if that holds.
+pub(crate) fn other_open_property(name: &str) -> String {
+    format!("the attempted proof assumes `{name}`, which is not proved either; proving it may not suffice")
+}
+
 /// The parts of an unknown result that come from a [`Diagnosis`].
 pub(crate) struct Explained {
     pub(crate) remarks: Vec<String>,
@@ -434,7 +439,7 @@ pub(crate) fn explain(
     let claim = &claims[*property];
     let mut remarks = Vec::new();
     if *property != position {
-        remarks.push(format!("the proof relies on `{}`, which is not proved", claim.name));
+        remarks.push(other_open_property(claim.name));
     }
 
     let mut details = Vec::new();

@@ -95,7 +95,7 @@ pub(crate) fn caps(problem: &Problem<'_>) -> Option<String> {
 /// Describes an open obligation of the property `name`.
 fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut CheckResult, budget: &Budget) {
     if name != result.property.name {
-        result.remarks.push(format!("the proof relies on `{name}`, which is not proved"));
+        result.remarks.push(induction::other_open_property(name));
     }
 
     let property = gap.property;

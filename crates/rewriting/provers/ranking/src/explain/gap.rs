@@ -161,7 +161,7 @@ pub fn role(monitor: &Monitor, role: &Role) -> String {
         }
         Role::Violates(EventualClaim::Settles { .. }) => "a step undoes the progress".to_owned(),
         Role::Violates(_) => "a step makes no known progress".to_owned(),
-        Role::NotPreserved(name) => format!("the proof relies on `{name}`, which a step violates"),
+        Role::NotPreserved(name) => format!("the attempted proof assumes `{name}`, which a step violates"),
         Role::Blocks(_) => "no helpful action is known to be enabled".to_owned(),
     }
 }
