@@ -336,7 +336,7 @@ impl<'a> Reference<'a> {
         let is_deadlock = |part: &Expr| matches!(part.kind, ExprKind::Deadlock);
         if end == End::Deadlock && violation.condition().is_some_and(|error| error.contains(&is_deadlock)) {
             let stuck = termination::not_final(self.instance, &last);
-            remarks.extend(termination::suggestion(self.instance, &last, &stuck));
+            remarks.extend(termination::suggestion(&self.interpreter, &last, &stuck));
         }
 
         let details = self.confirm(property, &run)?;

@@ -7,6 +7,7 @@
 mod suite {
     mod budgets;
     mod crosscheck;
+    mod hints;
     mod picture;
     mod protocols;
     mod replay;

@@ -10,24 +10,24 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_protocol::codes::STUCK_COMPONENT;
 use paramcheck_rewriting_protocol::condition::{Rewriter, StepKind};
-use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::instance::{Instance, State, component, reference};
 use paramcheck_rewriting_protocol::local_deadlock::{
     LOCAL_DEADLOCK, LocalDeadlock, Watched, assigned_variables,
 };
-use paramcheck_rewriting_protocol::model::build::{all, any, junction, not, read, truth, value};
-use paramcheck_rewriting_protocol::model::{
-    Condition, Domain, Expr, ExprKind, Place, Protocol, Type, VariableId,
-};
-use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer, name};
+use paramcheck_rewriting_protocol::model::build::{any, junction, not, truth};
+use paramcheck_rewriting_protocol::model::{Condition, Expr, ExprKind, Place, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::{Demand, Obligation};
+use paramcheck_rewriting_ranking::examples::Example;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::encoded::Run;
 use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
 use paramcheck_rewriting_strategy::instances::sizes::searched_sizes;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
+use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::proofs::NO_INVARIANT;
@@ -185,14 +185,15 @@ pub(crate) fn exemptions(protocol: &Protocol, goal: &Goal) -> Option<String> {
 
 /// Suggests `final` if a `stuck` component may be meant to stop. `ends` are the first and the last state of the trace.
 pub(crate) fn final_suggestions(
-    instance: &Instance<'_>,
+    interpreter: &Interpreter<'_>,
     local: &LocalDeadlock,
     ends: [&State; 2],
     stuck: &Stuck,
 ) -> Vec<String> {
+    let instance = interpreter.instance;
     let components = instance.net.components();
     let ids = components.indices().filter(|id| stuck.agents.contains(&components[*id].name)).collect_vec();
-    let mut terminated = termination::suggestion(instance, ends[1], &ids);
+    let mut terminated = termination::suggestion(interpreter, ends[1], &ids);
 
     let mut resource = None;
     for obligation in instance.local_obligations(local) {
@@ -203,11 +204,11 @@ pub(crate) fn final_suggestions(
             continue;
         }
 
-        let name = &components[id].name;
-        if local.watched(instance.type_of(id)).is_some_and(|watched| watched.is_resource) {
-            resource.get_or_insert_with(|| unused_resource(name));
-        } else if stuck.waits.iter().any(|wait| wait.step.is_none() && wait.agents.contains(name)) {
-            terminated.get_or_insert_with(|| never_started(instance, id, ends[1]));
+        let watched = local.watched(instance.type_of(id)).expect("a stuck component can change");
+        if watched.is_resource {
+            resource.get_or_insert_with(|| unused_resource(&components[id].name));
+        } else if terminated.is_none() && waits_for_nothing(interpreter, watched, id, ends[1]) {
+            terminated = never_started(interpreter, id, ends[1]);
         }
     }
     terminated.into_iter().chain(resource).collect()
@@ -221,8 +222,20 @@ fn unused_resource(name: &str) -> String {
     )
 }
 
+/// Whether no step could change a component, whatever the variables of the others and the shared ones were.
+fn waits_for_nothing(
+    interpreter: &Interpreter<'_>,
+    watched: &Watched,
+    id: ComponentId,
+    state: &State,
+) -> bool {
+    let Some(may_change) = may_change(interpreter.instance.protocol, watched) else { return false };
+    interpreter.holds_for(&may_change, &[reference(id)], state) == Ok(Ok(false))
+}
+
 /// Words the suggestion for a component that has its initial values in `state`, and waits for nothing.
-fn never_started(instance: &Instance<'_>, id: ComponentId, state: &State) -> String {
+fn never_started(interpreter: &Interpreter<'_>, id: ComponentId, state: &State) -> Option<String> {
+    let instance = interpreter.instance;
     let name = &instance.net.components()[id].name;
     let type_name = &instance.protocol.architecture.types[instance.type_of(id)].name;
     let (line, place) = match instance.state_slot(id) {
@@ -230,12 +243,12 @@ fn never_started(instance: &Instance<'_>, id: ComponentId, state: &State) -> Str
             let state = instance.protocol.symbol(state[slot]);
             (format!("`final {state};` to {type_name}"), format!("in `{state}`"))
         }
-        None => ("`final when CONDITION;`".to_owned(), "where it holds".to_owned()),
+        None => (termination::final_when(interpreter, state)?, "where it holds".to_owned()),
     };
-    format!(
+    Some(format!(
         "{name} still has its initial values; if it may keep them forever, add {line}. That weakens both \
          `local_deadlock` and `deadlock`: they then let every {type_name} wait forever {place}"
-    )
+    ))
 }
 
 /// Points from a proof of `deadlock` to `local_deadlock`: with a warning if a component is `stuck`, and otherwise with a
@@ -262,9 +275,11 @@ pub(crate) fn refer_to_local_deadlock(
         command.extend(sizes::options(system, tree));
         "to see how a component gets stuck, run:"
     } else if is_trivial && is_named && model.find(LOCAL_DEADLOCK).is_some() {
-        let note = "some step is enabled in every state, even in unreachable ones; that says nothing about single \
-                    components";
-        proved.remarks.push(note.to_owned());
+        let exception = if termination::is_declared(&model.protocol) { " that is not final" } else { "" };
+        proved.remarks.push(format!(
+            "some step is enabled in every state{exception}, even in unreachable ones; that says nothing about \
+             single components"
+        ));
 
         command.extend(model.selected.iter().flat_map(|selected| selected.options(system)));
         "to check that none can be stuck, run:"
@@ -274,116 +289,64 @@ pub(crate) fn refer_to_local_deadlock(
     proved.advice.push(Advice { text: text.to_owned(), command });
 }
 
-/// Suggests the line with `final` that lets the components of a type stay idle, if some can move only when work reaches
-/// them. No prover can steer work to a given component.
-pub(crate) fn idle_advice(model: &RewritingModel, watched: &Watched, budget: &Budget) -> Option<Advice> {
+/// Suggests declaring the initial state of a type final, if the component that waits in `example` is in it, and can move
+/// only when work reaches it. No prover can steer work to a given component.
+pub(crate) fn idle_advice(
+    model: &RewritingModel,
+    local: &LocalDeadlock,
+    monitor: &Monitor,
+    example: &Example,
+    budget: &Budget,
+) -> Option<Advice> {
+    let budget = &budget.with_work(IDLE_WORK);
     let protocol = &model.protocol;
-    let control = control_variables(protocol, watched);
-    let has_initial_value = |id: &VariableId| {
-        let initial = protocol.variables[*id].initial.constant()?;
-        Some(watched.has_value(protocol, *id, initial))
-    };
-    let is_idle = all(control.iter().map(has_initial_value).collect::<Option<Vec<_>>>()?);
+    let watched = local.watched(monitor.subjects()[0].ty.component()?)?;
+    let variable = protocol.states[watched.ty].as_ref()?.variable;
+    let idle = protocol.variables[variable].initial.constant()?;
+    let is_idle = watched.has_value(protocol, variable, idle);
 
-    // A constant flag, such as `root`, may mark the components that create the work.
-    let is_flag = |id: &VariableId| {
-        let variable = &protocol.variables[*id];
-        variable.owner == Some(watched.ty) && variable.ty == Type::BOOL && variable.indices.is_empty()
-    };
-    let flags = protocol.variables.indices().filter(|id| is_flag(id) && !watched.variables.contains(id));
-    let flags = flags.map(|id| read(protocol, id, vec![value(&watched.component)])).collect_vec();
-
-    let starts = starts(model, watched, &is_idle, &flags, &budget.with_work(IDLE_WORK));
-    let (waiting, others): (Vec<_>, Vec<_>) = starts.iter().partition(|start| start.is_idle && start.waits);
-    if control.is_empty() || waiting.is_empty() {
+    let net = unfold(&monitor.protocol.architecture, &example.tree);
+    let instance = Instance::new(&monitor.protocol, &net, &monitor.signature(), budget).ok()?;
+    let waiter = component(*example.subjects.first()?)?;
+    if example.state[instance.state_slot(waiter)?] != idle
+        || !starts_waiting(model, watched, &is_idle, budget)
+    {
         return None;
     }
 
     let type_name = &protocol.architecture.types[watched.ty].name;
-    let line = if protocol.is_state(control[0]) {
-        let state = protocol.symbol(protocol.variables[control[0]].initial.constant()?);
-        format!("`final {state};` to {type_name}")
-    } else {
-        let is_exempt = |flag: &usize| {
-            waiting.iter().all(|start| !start.flags[*flag]) && others.iter().any(|start| start.flags[*flag])
-        };
-        let exempt = (0..flags.len()).filter(is_exempt).collect_vec();
-        if others.iter().any(|start| !start.is_idle && exempt.iter().all(|flag| !start.flags[*flag])) {
-            return None;
-        }
-
-        let condition = any(exempt.iter().map(|flag| flags[*flag].clone()).chain([is_idle]));
-        let text =
-            Printer::numbered(protocol, [(watched.component.id, 0)], 1).text(&condition, Precedence::Or)?;
-        format!("`final when forall {} in {type_name}: {text};`", name(protocol, 0))
-    };
-
     let text = format!(
-        "an idle {type_name} moves only when work reaches it; if it may stay idle forever, add {line}. That \
-         weakens both `local_deadlock` and `deadlock`: they no longer report that work is lost"
+        "an idle {type_name} moves only when work reaches it; if it may stay idle forever, add `final {};` to \
+         {type_name}. That weakens both `local_deadlock` and `deadlock`: they no longer report that work is lost",
+        protocol.symbol(idle)
     );
     Some(Advice { text, command: Vec::new() })
 }
 
-/// Returns the variables that say what a component is doing: its state, or else an enumeration, or else its Booleans.
-fn control_variables(protocol: &Protocol, watched: &Watched) -> Vec<VariableId> {
-    let scalars = watched.variables.iter().copied().filter(|id| protocol.operand_names(*id).len() == 1);
-    let is_enumeration =
-        |id: &VariableId| matches!(protocol.variables[*id].ty.domain, Domain::Enumeration(_));
-
-    // The state precedes the other variables.
-    match scalars.clone().find(is_enumeration) {
-        Some(id) => vec![id],
-        None => scalars.filter(|id| protocol.variables[*id].ty == Type::BOOL).collect(),
-    }
-}
-
-/// A component in an initial state.
-struct Start {
-    is_idle: bool,
-    /// Whether it may not stop, and no enabled step changes it.
-    waits: bool,
-    flags: Vec<bool>,
-}
-
-/// Describes the components of a type in the first state of the smallest instances, as far as the budget lasts.
-fn starts(
-    model: &RewritingModel,
-    watched: &Watched,
-    is_idle: &Expr,
-    flags: &[Expr],
-    budget: &Budget,
-) -> Vec<Start> {
+/// Whether the first state of a small instance has an idle component that may not stop, and that no enabled step changes.
+fn starts_waiting(model: &RewritingModel, watched: &Watched, is_idle: &Expr, budget: &Budget) -> bool {
     let subject = model.subject();
     let local = LocalDeadlock { types: vec![watched.clone()] };
-    let describe = |interpreter: &Interpreter<'_>, state: &State| {
-        let steps = interpreter.steps(state, &interpreter.known(state)).ok()?;
-        let mut starts = Vec::new();
-        for obligation in interpreter.instance.local_obligations(&local) {
-            let Demand::Possible(goal) = &obligation.demand else {
-                unreachable!("each component has a target")
-            };
-            let arguments = [reference(obligation.component?)];
-            let holds = |condition| interpreter.holds_for(condition, &arguments, state) == Ok(Ok(true));
-            starts.push(Start {
-                is_idle: holds(is_idle),
-                waits: !holds(&watched.may_stop) && !goal.is_changed(state, &steps),
-                flags: flags.iter().map(holds).collect(),
-            });
-        }
-        Some(starts)
-    };
-
     let signature = subject.signature([]);
     let mut instances = Enumeration::new(subject.architecture(), searched_sizes(subject.protocol), signature);
-    let mut starts = Vec::new();
+
     for _ in 0..IDLE_INSTANCES {
         let Ok(Some(net)) = instances.next(budget) else { break };
         let Ok(instance) = subject.instance(&net, budget) else { break };
         let interpreter = Interpreter::new(&instance, budget);
-        if let Ok(Some(state)) = interpreter.first_initial_state() {
-            starts.extend(describe(&interpreter, &state).into_iter().flatten());
+        let Ok(Some(state)) = interpreter.first_initial_state() else { continue };
+        let Ok(steps) = interpreter.steps(&state, &interpreter.known(&state)) else { continue };
+
+        for obligation in instance.local_obligations(&local) {
+            let Obligation { component: Some(id), demand: Demand::Possible(goal) } = obligation else {
+                unreachable!("each component has a target")
+            };
+            let holds =
+                |condition| interpreter.holds_for(condition, &[reference(id)], &state) == Ok(Ok(true));
+            if holds(is_idle) && !holds(&watched.may_stop) && !goal.is_changed(&state, &steps) {
+                return true;
+            }
         }
     }
-    starts
+    false
 }

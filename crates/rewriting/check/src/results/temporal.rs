@@ -74,7 +74,8 @@ pub(crate) fn refuted(
     let last = lasso.run.last().clone();
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
     if let (Temporal::LocalDeadlock(local), Some(stuck)) = (temporal, &trace.stuck) {
-        remarks.extend(final_suggestions(instance, local, [&first, &last], stuck));
+        let interpreter = Interpreter::new(instance, &budget.for_evidence());
+        remarks.extend(final_suggestions(&interpreter, local, [&first, &last], stuck));
     }
     model.state_fairness(temporal, &mut scope);
     let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };

@@ -415,10 +415,9 @@ fn add_obstacle(
             result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
         }
         Obstacle::Ranking(monitor, gap) => {
-            add_gap(model, monitor, gap, result, budget);
-            if let Goal::Temporal(Temporal::LocalDeadlock(local)) = task.goal
-                && let Some(watched) = monitor.subjects()[0].ty.component().and_then(|ty| local.watched(ty))
-                && let Some(advice) = idle_advice(model, watched, budget)
+            if let Some(example) = add_gap(model, monitor, gap, result, budget)
+                && let Goal::Temporal(Temporal::LocalDeadlock(local)) = task.goal
+                && let Some(advice) = idle_advice(model, local, monitor, &example, budget)
             {
                 result.advice = vec![advice];
             }

@@ -5,12 +5,23 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
+use paramcheck_rewriting_protocol::model::build::{all, any, forall};
+use paramcheck_rewriting_protocol::model::{Initial, Protocol, VariableId};
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use crate::model::words::listed;
 use crate::pictures::state_changes;
+
+/// Whether the model has a final state, or a `final when`.
+pub(crate) fn is_declared(protocol: &Protocol) -> bool {
+    let mut types =
+        protocol.architecture.types.enumerate().filter(|(id, _)| protocol.value_sort(*id).is_none());
+    protocol.termination.is_some() || types.any(|(_, ty)| ty.states.iter().any(|state| state.is_final))
+}
 
 /// Returns the components that are not in a final state. In a deadlock, these are stuck.
 pub(crate) fn not_final(instance: &Instance<'_>, state: &State) -> Vec<ComponentId> {
@@ -36,11 +47,61 @@ pub(crate) fn is_sink(protocol: &Protocol, ty: TypeId, state: StateId) -> bool {
         && !changes.any(|change| change.from == state.index())
 }
 
+/// Whether a component is in a state in which it can start.
+fn is_in_initial_state(instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
+    let Some(slot) = instance.state_slot(component) else { return false };
+    matches!(&instance.slots[slot].initial, Initial::OneOf(values) if values.contains(&state[slot]))
+}
+
+/// Returns the line with `final when` that says that no component has work in progress, if that is so in `state`.
+///
+/// The line exempts all components at once, so it restricts every type. A component must be at an [end](suggestion). If
+/// its type has none, all its variables must have their initial values.
+pub(crate) fn final_when(interpreter: &Interpreter<'_>, state: &State) -> Option<String> {
+    let protocol = interpreter.instance.protocol;
+    let mut conditions = Vec::new();
+    for watched in LocalDeadlock::new(protocol)?.types {
+        let mut ends = Vec::new();
+        if let Some(states) = &protocol.states[watched.ty] {
+            for (id, declared) in protocol.architecture.types[watched.ty].states.enumerate() {
+                if declared.is_final || is_sink(protocol, watched.ty, id) {
+                    ends.push(watched.has_value(protocol, states.variable, states.values[id]));
+                }
+            }
+        }
+
+        // If a variable can start with any value, its value does not show that the component is at rest.
+        let has_choice = |id: &VariableId| match &protocol.variables[*id].initial {
+            Initial::Any => true,
+            Initial::OneOf(values) => values.len() > 1,
+            Initial::Number(_) | Initial::Owner | Initial::Neighbor(_) => false,
+        };
+        if ends.is_empty() && watched.variables.iter().any(has_choice) {
+            return None;
+        }
+
+        let is_at_rest = if ends.is_empty() { watched.has_initial_values(protocol) } else { any(ends) };
+        conditions.push(forall(std::slice::from_ref(&watched.component), is_at_rest));
+    }
+
+    let condition = all(conditions);
+    if interpreter.holds(&condition, state) != Ok(Ok(true)) {
+        return None;
+    }
+    let text = Printer::new(protocol, &[]).text(&condition, Precedence::Binder)?;
+    Some(format!("`final when {text};`"))
+}
+
 /// The remark that the `stuck` components may have terminated as intended.
 ///
-/// An *end* is a state that is final, or that no transition leaves. Each stuck component must be at an end, or have a type
-/// without any. The latter holds for most real deadlocks too, so at least one component must be at an end.
-pub(crate) fn suggestion(instance: &Instance<'_>, state: &State, stuck: &[ComponentId]) -> Option<String> {
+/// An *end* is a state that is final, or that no transition leaves. Each stuck component must be at an end. If its type has
+/// none, it must be where it has started. That holds for many real deadlocks too, so at least one component must be at an end.
+pub(crate) fn suggestion(
+    interpreter: &Interpreter<'_>,
+    state: &State,
+    stuck: &[ComponentId],
+) -> Option<String> {
+    let instance = interpreter.instance;
     let protocol = instance.protocol;
     let system = &protocol.architecture;
     let marking = instance.marking(state);
@@ -57,6 +118,8 @@ pub(crate) fn suggestion(instance: &Instance<'_>, state: &State, stuck: &[Compon
             return None;
         } else if protocol.states[ty].is_none() {
             stateless.insert(system.types[ty].name.clone());
+        } else if !is_in_initial_state(instance, id, state) {
+            return None;
         }
         missing.entry(ty).or_default().insert(marking[id]);
     }
@@ -72,7 +135,12 @@ pub(crate) fn suggestion(instance: &Instance<'_>, state: &State, stuck: &[Compon
         false => format!("no transition leaves {}", listed(&Vec::from_iter(&sinks))),
     };
     let remedy = match stateless.first() {
-        Some(name) => format!("add `final when CONDITION;`, since {name} has no `states` to declare `final`"),
+        Some(name) if let Some(line) = final_when(interpreter, state) => {
+            format!("add {line}, since {name} has no `states` to declare `final`")
+        }
+        // A component with other values may be a leaked resource.
+        Some(_) if sinks.is_empty() => return None,
+        Some(name) => format!("declare the values with which each {name} may end (docs/guides/deadlocks.md)"),
         None => {
             let mut lines = Vec::new();
             for (&ty, states) in &missing {

@@ -226,6 +226,8 @@ impl Explainer<'_> {
     }
 
     /// Words the waits of the components that have no way. It omits those that have no variable that could change.
+    ///
+    /// A step may change such a component all the same: by another branch, or through a reference that is not yet set.
     fn dead_ends(&self, components: impl Iterator<Item = ComponentId>) -> Vec<Wait> {
         let instance = self.interpreter.instance;
         let marking = instance.marking(self.state);
@@ -245,13 +247,14 @@ impl Explainer<'_> {
         let mut waits = Vec::new();
         for ((state, changed), ids) in groups {
             let agents = self.names(&ids);
-            let reason = match state {
-                Some(state) => format!("no transition leaves `{state}`"),
-                None if !changed.is_empty() => format!("no step would change {}", listed(&changed)),
-                None if ids.len() == 1 => "no step would change it".to_owned(),
-                None => "no step would change them".to_owned(),
+            let subject = subject(&agents);
+            let text = if let Some(state) = state {
+                format!("{subject} for no component: no transition leaves `{state}`")
+            } else {
+                let pronoun = if ids.len() == 1 { "it" } else { "them" };
+                let values = if changed.is_empty() { pronoun.to_owned() } else { listed(&changed) };
+                format!("{subject}, but no step was found that would change {values}")
             };
-            let text = format!("{} for no component: {reason}", subject(&agents));
             waits.push(Wait { agents, text, ..Wait::default() });
         }
         waits

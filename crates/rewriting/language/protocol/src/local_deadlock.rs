@@ -229,7 +229,7 @@ impl Watched {
     /// Returns a sufficient condition for the component to have values with which it could have started.
     ///
     /// A state does not show which atom has created the component, so the values must be initial for all of them.
-    fn has_initial_values(&self, protocol: &Protocol) -> Expr {
+    pub fn has_initial_values(&self, protocol: &Protocol) -> Expr {
         let mut starts = Vec::new();
         for (&id, brackets) in self.variables.iter().cartesian_product(brackets(protocol, self.ty)) {
             let start = start(protocol, id, brackets);

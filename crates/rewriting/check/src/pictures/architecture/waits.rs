@@ -42,7 +42,7 @@ pub(super) struct Arrows {
 /// Returns the label of a wait: the unmet need, or else the awaited step.
 pub(super) fn label(wait: &Wait) -> String {
     match &wait.step {
-        None => "no step would change it".to_owned(),
+        None => "no step was found".to_owned(),
         Some(step) if wait.needs.is_empty() => font::shortened(step),
         Some(_) => font::shortened(&wait.needs.join(", ")),
     }

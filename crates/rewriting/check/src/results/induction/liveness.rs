@@ -15,14 +15,14 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use super::{Fact, Reachability, Reporter, Row, rows, shown};
 use crate::model::RewritingModel;
 
-/// Adds the description of `gap` to an unknown result.
+/// Adds the description of `gap` to an unknown result. Returns the example that it shows, if any.
 pub(crate) fn add_gap(
     model: &RewritingModel,
     monitor: &Monitor,
     gap: &Gap,
     result: &mut CheckResult,
     budget: &Budget,
-) {
+) -> Option<Example> {
     let fairness = granted(model.subject().fairness, &monitor.protocol.fairness);
     let examples = &examples(monitor, &fairness, gap, budget);
     let mut lines = vec![explain::gap::summary(monitor, gap)];
@@ -48,6 +48,7 @@ pub(crate) fn add_gap(
 
     let advice = explain::gap::advice(monitor, &result.property.name, gap, first_shown);
     result.advice.extend(advice.map(|text| Advice { text, command: Vec::new() }));
+    first_shown.cloned()
 }
 
 /// Describes one example. Returns `None` if the budget is exhausted.

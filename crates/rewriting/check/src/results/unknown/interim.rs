@@ -88,7 +88,9 @@ impl<'a> Interim<'a> {
 
         result.details.extend(induction::failing_steps(model, &shown.failing));
         match obstacle {
-            Obstacle::Ranking(monitor, gap) => add_gap(model, monitor, gap, &mut result, budget),
+            Obstacle::Ranking(monitor, gap) => {
+                add_gap(model, monitor, gap, &mut result, budget);
+            }
             _ => add_obstacle(model, origin, task, obstacle, &mut result, &mut Evidence::default(), budget),
         }
 

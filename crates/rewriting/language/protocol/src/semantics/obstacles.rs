@@ -375,11 +375,10 @@ impl Evaluator<'_> {
         Ok(())
     }
 
-    /// Returns the component that has a place. An element of a shared array belongs to its only index that is one.
+    /// Returns the component to which a place [belongs](crate::model::Protocol::holder), if there is one.
     fn actor_of(&mut self, place: &Place) -> Result<Option<ComponentId>, Stop> {
-        let protocol = self.interpreter.instance.protocol;
-        let index = || place.indices.iter().filter(|index| protocol.is_actor(&index.ty)).exactly_one().ok();
-        match place.owner.as_deref().or_else(index) {
+        let holder = self.interpreter.instance.protocol.holder(place.variable);
+        match holder.and_then(|holder| place.operands().nth(holder.operand)) {
             Some(owner) => self.actor(owner),
             None => Ok(None),
         }
