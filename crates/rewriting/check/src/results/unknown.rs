@@ -14,7 +14,9 @@ use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::sizes::{Counts, balanced_counts, counts_of, is_within};
+use paramcheck_rewriting_strategy::instances::sizes::{
+    Counts, balanced_counts, counts_of, is_within, leaves_room,
+};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::Observations;
 use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
@@ -85,6 +87,7 @@ pub(crate) fn after_search(
 
     let is_from_smallest = model.selected.is_none() || *covered.start() <= 1;
     let bound = match cited_counts(model, size, starts) {
+        Some(counts) if !leaves_room(system, &counts) => return model.result(property, goal, why.into()),
         Some(counts) if is_from_smallest && with_initial_values(model, &counts) != counts => {
             format!("{} (or up to the initial values)", sizes::up_to_counts(system, &counts))
         }

@@ -54,6 +54,14 @@ pub fn is_within(counts: &[usize], limits: &[usize]) -> bool {
     counts.iter().zip_eq(limits).all(|(count, limit)| count <= limit)
 }
 
+/// Whether each type of numbers has more values than 0. Otherwise, no step can count, so a search says little.
+pub fn leaves_room(system: &System, counts: &[usize]) -> bool {
+    system
+        .bounded
+        .iter()
+        .all(|bounded| !bounded.is_numeric() || bounded.bound(counts[bounded.ty.index()]) > 0)
+}
+
 /// Returns the components that `rules` create directly.
 pub fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
     let mut counts = vec![0; system.types.len()];
@@ -245,12 +253,14 @@ fn distance(counts: &[usize], wanted: &[usize]) -> [usize; 2] {
 }
 
 /// Returns the most balanced sizes of an instance that has at most `total` components and satisfies the assumptions.
+/// It prefers those that [leave room](leaves_room).
 pub fn balanced_counts(protocol: &Protocol, total: usize) -> Option<Counts> {
     let existing = derivations(&protocol.architecture, |counts| {
         (counts.iter().sum::<usize>() <= total).then_some(counts)
     });
-    let ranked =
-        existing.into_keys().sorted_by_cached_key(|counts| counts.iter().copied().sorted().collect_vec());
+    let ranked = existing.into_keys().sorted_by_cached_key(|counts| {
+        (leaves_room(&protocol.architecture, counts), counts.iter().copied().sorted().collect_vec())
+    });
     ranked.rev().take(MAX_NEAR).find(|counts| is_admitted(protocol, counts))
 }
 

@@ -22,7 +22,7 @@ use crate::instances::enumeration::Enumeration;
 use crate::instances::ground;
 use crate::instances::interned::InternedSpace;
 use crate::instances::safety::not_built;
-use crate::instances::sizes::{is_within, telling_instances};
+use crate::instances::sizes::{counts_of, is_within, leaves_room, telling_instances};
 use crate::instances::starts::Starts;
 use crate::instances::sweep::{Query, Sweep, Unsearched};
 use crate::subject::Invalid;
@@ -270,9 +270,25 @@ impl<'s> Problem<'s> {
                 && is_within(&system.bounds(tree), &system.bounds(cleared))
         };
 
-        let mut trees = counts.flat_map(|count| telling_instances(protocol, count)).map(raised);
-        trees.find(|tree| {
+        let mut trees = counts.flat_map(|count| telling_instances(protocol, count)).unique().collect_vec();
+        // Some actions need two components of a type, which the least instance lacks.
+        if trees.len() > 1 && !self.has_enabled_all_actions(&trees[0]) {
+            trees.remove(0);
+        }
+        trees.into_iter().map(raised).find(|tree| {
             !task.is_cleared(tree) && !task.cleared.iter().any(|cleared| is_below(tree, cleared))
+        })
+    }
+
+    /// Whether the searches have seen each action enabled with no more components than `tree` has, whatever the bounds.
+    fn has_enabled_all_actions(&self, tree: &RewritingTree) -> bool {
+        let system = self.subject.architecture();
+        let types = system.types.len() - system.bounded.len();
+        let limits = counts_of(system, tree);
+        let seen = self.seen.borrow();
+        self.subject.protocol.actions.enumerate().all(|(id, action)| {
+            action.is_switched_off()
+                || seen.enabling_sizes(id).any(|counts| is_within(&counts[..types], &limits[..types]))
         })
     }
 
@@ -364,6 +380,10 @@ impl<'s> Problem<'s> {
         let beyond = task.cleared.iter().filter(|tree| tree.size() > task.explored.up_to_size);
         let system = self.subject.architecture();
         for tree in beyond.sorted_by_key(|tree| (system.strip_bounds(tree).size(), tree.size())).rev() {
+            if !leaves_room(system, &counts_of(system, tree)) {
+                continue;
+            }
+
             let net = try_unfold(system, tree, MAX_TRANSITIONS, budget).ok()?;
             let mut starts = Starts::default();
             if starts.probe(self.subject, &net, budget).is_ok() && starts.smallest_nonvacuous.is_some() {
