@@ -3,6 +3,8 @@
 //!
 //! A test is named after the model's path, followed by `#2`, `#3` and so on for its further cases. The long mode also
 //! tries every format and picture on every model.
+//!
+//! The cases run with interim results, as on a terminal. A sample runs again without them, under the name `piped/…`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,6 +26,16 @@ use serde_json::Value;
 use super::harness::{Test, functions};
 use super::{outputs, work};
 
+/// One case in this many also runs as in a pipe.
+const PIPED_PERIOD: usize = 16;
+
+/// The destination of the results, which decides whether there are interim ones.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sink {
+    Terminal,
+    Pipe,
+}
+
 pub(crate) fn tests() -> Vec<Test> {
     let mut tests = functions![
         every_model_is_listed,
@@ -33,8 +45,11 @@ pub(crate) fn tests() -> Vec<Test> {
     ];
     tests.push(Test::new("every_model_of_the_table_is_found", Tier::Quick, find_all).with_upstream(true));
     for folder in folders() {
-        for case in corpus::expectations(&folder).cases {
-            tests.push(test_of(&folder, case));
+        for (position, case) in corpus::expectations(&folder).cases.into_iter().enumerate() {
+            if position % PIPED_PERIOD == PIPED_PERIOD / 2 {
+                tests.push(test_of(&folder, case.clone(), Sink::Pipe));
+            }
+            tests.push(test_of(&folder, case, Sink::Terminal));
         }
     }
     assert!(tests.len() > 1000, "only {} cases were found", tests.len());
@@ -48,15 +63,18 @@ fn name_of(folder: &str, case: &Case) -> String {
     }
 }
 
-fn test_of(folder: &str, case: Case) -> Test {
+fn test_of(folder: &str, case: Case, sink: Sink) -> Test {
     let path = format!("{folder}/{}", case.file);
-    let name = name_of(folder, &case);
+    let name = match sink {
+        Sink::Terminal => name_of(folder, &case),
+        Sink::Pipe => format!("piped/{}", name_of(folder, &case)),
+    };
     let tier = corpus::tier(&case);
     let needs_upstream = upstream::contains(&path);
 
     let needs_z3 = corpus::needs_z3(&case);
     let label = name.clone();
-    let body = move || conforms(&label, &Entry { source: Arc::new(corpus::read(&path)), case });
+    let body = move || conforms(&label, &Entry { source: Arc::new(corpus::read(&path)), case }, sink);
     let test = match tier {
         _ if !needs_z3 => Test::new(name, tier, body),
         Tier::Nightly => Test::ignored(format!("slow_{name}"), body),
@@ -89,11 +107,11 @@ pub(super) fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings)
     loaded.model.unwrap_or_else(|| panic!("{}: {:?}", entry.name(), loaded.diagnostics))
 }
 
-pub(super) fn run(entry: &Entry) -> Findings {
+pub(super) fn run(entry: &Entry, sink: Sink) -> Findings {
     let options =
         if corpus::needs_z3(&entry.case) { paramcheck::default_options() } else { Default::default() };
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let options = paramcheck_interface::Options { threads, ..options };
+    let options = paramcheck_interface::Options { threads, shows_interim: sink == Sink::Terminal, ..options };
     let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), options, &Budget::unlimited());
     findings.unwrap_or_else(|failure| panic!("{}: {failure}", entry.name()))
 }
@@ -138,9 +156,9 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
     }
 }
 
-fn conforms(name: &str, entry: &Entry) {
+fn conforms(name: &str, entry: &Entry, sink: Sink) {
     let case = &entry.case;
-    let Findings { diagnostics, results, facts } = run(entry);
+    let Findings { diagnostics, results, facts } = run(entry, sink);
     for (key, expected) in &case.configuration.facts {
         assert_eq!(facts.get(key), Some(expected), "{name}: the found and the expected {key} differ");
     }
@@ -154,6 +172,9 @@ fn conforms(name: &str, entry: &Entry) {
     for (result, expectation) in found.into_iter().zip(listed) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
         result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
+    }
+    if sink == Sink::Pipe {
+        return;
     }
 
     work::compare_with_record(name, &results);

@@ -10,7 +10,7 @@ use paramcheck_interface::{About, CheckResult, Failure, Info, Needs};
 use paramcheck_test_support::corpus::Entry;
 use paramcheck_test_support::scale::Tier;
 
-use super::corpus::{entries_in, load, run};
+use super::corpus::{Sink, entries_in, load, run};
 use super::harness::Test;
 
 /// The time after which [`try_all`] gives up on one output. Some list all states.
@@ -86,7 +86,7 @@ fn each_is_produced(language: &str) {
     // This picture shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
     missing.remove(&Output { name: "recurrent-set", is_picture: true });
     for entry in &examples {
-        for result in &run(entry).results {
+        for result in &run(entry, Sink::Terminal).results {
             missing.retain(|&output| !is_produced(entry, result, output, &Budget::unlimited()));
         }
         if missing.is_empty() {

@@ -273,7 +273,7 @@ fn monitors_of_random_formulas_accept_the_violating_runs() {
 #[ignore = "slow"]
 fn slow_verdicts_on_random_systems_agree_with_fixed_sizes() {
     // With so few states, the search of small systems cannot hide a wrong proof.
-    let options = Options { max_states: Some(1), ..Options::default() };
+    let options = Options { max_states: Some(1), shows_interim: true, ..Options::default() };
     let mut verdicts = Vec::new();
     for (model, text) in seeds(10, 10).filter_map(random_family) {
         let check = |position| {

@@ -30,7 +30,9 @@ use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{About, CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
+use paramcheck_interface::{
+    About, CheckResult, Failure, Model, Options, PropertyId, Selection, Settings, StateSpace,
+};
 use paramcheck_text::source::SourceFile;
 
 use crate::suite::ALL;
@@ -63,11 +65,21 @@ fn sized(model: &dyn Model, sizes: RangeInclusive<usize>) -> Result<Box<dyn Mode
     model.family().unwrap().select(&Selection::Sizes(sizes), None, &Budget::unlimited())
 }
 
+/// Checks properties with interim results, as on a terminal. That runs all the code of a check in a pipe, and more.
+fn check_watched(
+    model: &dyn Model,
+    properties: &[PropertyId],
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<CheckResult>, Failure> {
+    check_with_defaults(model, properties, &Options { shows_interim: true, ..*options }, budget)
+}
+
 /// The results for the default properties. `max_states` limits each search.
 fn check(model: &mut dyn Model, max_states: Option<usize>) -> Result<Vec<CheckResult>, Failure> {
     let properties = paramcheck_driver::select(model, &[]).properties;
     let options = Options::default();
-    check_with_defaults(model, &properties, &Options { max_states, ..options }, &Budget::unlimited())
+    check_watched(model, &properties, &Options { max_states, ..options }, &Budget::unlimited())
 }
 
 /// The number of reachable states, summed over the instances of one size.

@@ -10,7 +10,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_clauses::induction::Counterexample;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State};
-use paramcheck_rewriting_protocol::model::{Body, Expr, Initial, Protocol, Statement, VariableId};
+use paramcheck_rewriting_protocol::model::{ActionId, Body, Expr, Initial, Protocol, Statement, VariableId};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Step};
 
 /// The work for simplifying one state, in budget checks.
@@ -201,7 +201,7 @@ pub(super) fn irrelevant_names<'p>(
     if let SafetyGoal::Condition(error) = goal {
         cone.add(error);
     } else if let Some(action) = step.origin.action() {
-        protocol.ideal_body(action).visit(&mut |part| cone.add(part));
+        plainest_body(protocol, action).visit(&mut |part| cone.add(part));
     }
 
     // Any participant can block an interaction.
@@ -212,7 +212,7 @@ pub(super) fn irrelevant_names<'p>(
     loop {
         let known = cone.variables.len();
         for action in protocol.actions.indices() {
-            cone.follow(protocol.ideal_body(action));
+            cone.follow(plainest_body(protocol, action));
         }
         for condition in &protocol.initial {
             if condition.mentions(|variable| cone.variables.contains(&variable)) {
@@ -227,6 +227,15 @@ pub(super) fn irrelevant_names<'p>(
     let name = |id: VariableId| declared_name(&protocol.variables[id].name);
     let relevant: BTreeSet<_> = cone.variables.into_iter().map(name).collect();
     protocol.variables.indices().map(name).filter(|name| !relevant.contains(name)).collect()
+}
+
+/// Returns the ideal body of an action, or the encoded one if a translation has changed the protocol. That may read more
+/// variables, for the bounds.
+fn plainest_body(protocol: &Protocol, action: ActionId) -> &Body {
+    match protocol.value_sorts.ideal {
+        Some(_) => protocol.ideal_body(action),
+        None => &protocol.actions[action].body,
+    }
 }
 
 /// The variables that may affect some condition.

@@ -1,10 +1,10 @@
 //! A number that is capped stays within its cap, whatever the constant, and no lower cap is proved.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_driver::Request;
 use paramcheck_interface::{Model, Options, Verdict};
 
-use super::{SEARCHES, load, source};
+use super::{SEARCHES, check_watched, load, source};
 
 /// The units of work for a random model. They suffice for an invariant that is inductive as written.
 pub(super) const MAX_WORK: u64 = 60;
@@ -13,7 +13,7 @@ pub(super) const MAX_WORK: u64 = 60;
 fn verdict(model: &mut dyn Model, property: &str, budget: &Budget) -> Verdict {
     let selected = paramcheck_driver::select(model, &[Request { text: property.to_owned(), kind: None }]);
     let options = Options { skip: model.family().map(|_| SEARCHES), ..Options::default() };
-    check_with_defaults(model, &selected.properties, &options, budget).unwrap()[0].verdict()
+    check_watched(model, &selected.properties, &options, budget).unwrap()[0].verdict()
 }
 
 /// No sample has such numbers, so only the axioms about the constants prevent the second proof.

@@ -3,7 +3,6 @@
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
@@ -14,14 +13,14 @@ use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::tools::Session;
 
-use super::{load, source};
+use super::{check_watched, load, source};
 
 /// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
 /// the properties that are violated. Returns nothing for an invalid model.
 pub(super) fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
     let properties = paramcheck_driver::select(model, &[]).properties;
     let options = Options::default();
-    match check_with_defaults(model, &properties, &Options { max_states: Some(1), ..options }, budget) {
+    match check_watched(model, &properties, &Options { max_states: Some(1), ..options }, budget) {
         Err(Failure::Input(_) | Failure::Stopped(_)) => Vec::new(),
         results => results.unwrap(),
     }
@@ -43,14 +42,14 @@ pub(super) fn named(model: &dyn Model, prefix: &str) -> Vec<PropertyId> {
 
 pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
     let options = Options { max_states: Some(1), ..Options::default() };
-    check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
+    check_watched(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
 /// Like [`result`], without the other provers.
 fn result_by_clauses(model: &dyn Model, property: &str) -> CheckResult {
     let skip = Some("sets");
     let options = Options { max_states: Some(1), skip, ..Options::default() };
-    check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
+    check_watched(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
 pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_with_defaults, select};
+use paramcheck_driver::{Request, select};
 use paramcheck_interface::{Certified, Options};
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
@@ -12,7 +12,7 @@ use paramcheck_rewriting_translation::validation::{NotValidated, Validator};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use serde_json::{Value, json};
 
-use super::{count_states, load, source};
+use super::{check_watched, count_states, load, source};
 
 const MODEL: &str = "var n: 0..#T = 0; var closed: bool = false;
     component T { var holds: bool = false; } system many T;
@@ -38,7 +38,7 @@ fn certificate(text: &str, property: &str) -> Value {
     let mut model = load(&source(text));
     let properties = select(&mut *model, &[Request { text: property.to_owned(), kind: None }]).properties;
     let options = Options { skip: Some("search"), ..Options::default() };
-    let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
+    let results = check_watched(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     let result = results.iter().find(|result| result.property.name == property).unwrap();
     serde_json::from_str(&model.family().unwrap().certificate(result).unwrap()).unwrap()
 }

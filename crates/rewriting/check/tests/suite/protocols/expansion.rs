@@ -6,7 +6,6 @@ use std::hash::Hash;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{
     About, Certified, CheckResult, Extent, Kind, Model, Options, PropertyId, Selection, Verdict,
 };
@@ -30,7 +29,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::{load, source};
+use super::{check_watched, load, source};
 
 /// The maximum number of states of a random instance that is compared.
 const MAX_STATES: usize = 150;
@@ -368,7 +367,7 @@ pub(super) fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Opt
     let id = PropertyId::new(model.properties().iter().position(|it| it.name == name)?);
     let options =
         Options { max_states: Some(max_states), invariants: Some("trap,mutex"), ..Options::default() };
-    match check_with_defaults(model, &[id], &options, &Budget::unlimited().with_work(10_000)) {
+    match check_watched(model, &[id], &options, &Budget::unlimited().with_work(10_000)) {
         Err(paramcheck_interface::Failure::Input(_) | paramcheck_interface::Failure::Stopped(_)) => None,
         results => results.unwrap().into_iter().next(),
     }
@@ -489,7 +488,7 @@ fn an_error_of_the_expansion_gets_a_trace_of_the_protocol() {
     let model = load(&source(text));
     let id = PropertyId::new(model.properties().iter().position(|property| property.name == "full").unwrap());
     let options = Options { skip: Some("search,probe,clauses"), ..Options::default() };
-    let result = check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
+    let result = check_watched(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
     assert!(matches!(result.scope.extent, Extent::Instance { size: 4, .. }), "{result:?}");
     assert_eq!(result.trace().unwrap().steps.len(), 4);
 }

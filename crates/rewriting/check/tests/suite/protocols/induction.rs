@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_one, check_with_defaults, select};
+use paramcheck_driver::{Request, check_one, select};
 use paramcheck_interface::{About, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::induction::{Induction, Inference, Refutation};
@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use super::clauses::{certificate, mutations, named, rejection, result};
 use super::expansion::certify;
-use super::{load, sized, source, try_load};
+use super::{check_watched, load, sized, source, try_load};
 
 pub(super) fn read(name: &str) -> String {
     corpus::read(&format!("tests/cases/rewriting/{name}.rws")).text
@@ -34,7 +34,7 @@ fn decide(text: &str, property: &str) -> CheckResult {
 fn decide_without(methods: &str, text: &str, property: &str) -> CheckResult {
     let model = load(&source(text));
     let options = Options { max_states: Some(1), skip: Some(methods), ..Options::default() };
-    check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
+    check_watched(&*model, &named(&*model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
 #[test]
@@ -72,7 +72,7 @@ pub(super) fn is_split(inference: &Inference) -> bool {
 /// Returns the verdicts of an exhaustive search of the instances up to `size`.
 fn explore(model: &dyn Model, properties: &[PropertyId], size: usize) -> Vec<Verdict> {
     let instances = sized(model, 1..=size).unwrap();
-    let results = check_with_defaults(&*instances, properties, &Options::default(), &Budget::unlimited());
+    let results = check_watched(&*instances, properties, &Options::default(), &Budget::unlimited());
     results.unwrap().iter().map(CheckResult::verdict).collect()
 }
 
@@ -375,7 +375,7 @@ fn there_is_a_proof_if_and_only_if_some_instance_satisfies_the_assumptions() {
             continue;
         };
         let budget = &Budget::unlimited().with_work(50_000);
-        let results = check_with_defaults(&*model, &named(&*model, "it"), &Options::default(), budget);
+        let results = check_watched(&*model, &named(&*model, "it"), &Options::default(), budget);
         let is_proved = results.is_ok_and(|results| results[0].verdict() == Verdict::Proved);
         assert_eq!(is_proved, is_satisfiable, "{rules} {assumption}");
     }

@@ -3,13 +3,13 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_driver::Request;
 use paramcheck_interface::{Failure, Options, Verdict};
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, Spelling, protocol, valid_template};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 
-use super::{sized, source, try_load};
+use super::{check_watched, sized, source, try_load};
 
 /// Returns the verdicts for `properties`, or for the default ones, at one size. There are none for an invalid model.
 fn verdicts(text: &str, size: usize, properties: &[&str]) -> Option<Vec<Verdict>> {
@@ -19,7 +19,7 @@ fn verdicts(text: &str, size: usize, properties: &[&str]) -> Option<Vec<Verdict>
     let selected = paramcheck_driver::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}", selected.problems);
     let options = Options { max_states: Some(150), ..Options::default() };
-    match check_with_defaults(&*model, &selected.properties, &options, &Budget::unlimited()) {
+    match check_watched(&*model, &selected.properties, &options, &Budget::unlimited()) {
         Err(Failure::Input(_)) => None,
         results => Some(results.unwrap().iter().map(|result| result.verdict()).collect()),
     }

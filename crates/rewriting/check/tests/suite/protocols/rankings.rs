@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_driver::{Request, check_with_defaults, select};
+use paramcheck_driver::{Request, select};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_rewriting_certificate::check::{Rejection, ranking};
 use paramcheck_rewriting_certificate::data::ranking::{
@@ -19,7 +19,7 @@ use paramcheck_test_support::corpus;
 
 use paramcheck_rewriting_certificate::data::ranking::Measure::{Complement, Members, Size};
 
-use super::{load, sized, source};
+use super::{check_watched, load, sized, source};
 
 /// A model with the name of one liveness property.
 pub(super) struct Subject<'a> {
@@ -87,7 +87,7 @@ impl<'a> Subject<'a> {
         let properties =
             select(&mut *model, &[Request { text: self.name.to_owned(), kind: None }]).properties;
         let options = Options { max_states: Some(10_000), ..Options::default() };
-        let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited());
+        let results = check_watched(&*model, &properties, &options, &Budget::unlimited());
         results
             .iter()
             .flatten()

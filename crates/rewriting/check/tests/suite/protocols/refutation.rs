@@ -403,6 +403,25 @@ fn no_proof_with_counters_or_hints_is_refuted() {
     row.run();
 }
 
+/// The model without its counters then still has a value sort. Only Z3 could prove `even`, so that model gets a diagnosis.
+#[test]
+fn no_proof_with_a_counter_and_another_number_is_refuted() {
+    let shop = "var made, sold, stock: nat = 0; action make() { made += 1; stock += 1; }
+        action sell() when stock > 0 { sold += 1; stock -= 1; } invariant even = stock == 0 => made == sold;";
+    let mut cases =
+        generate(seeds(30, 60), |seed| format!("{} {shop}", protocol(seed, Fragment::Progress).0));
+    cases.retain(|case| case.text.contains("0..#T"));
+
+    let row = Row {
+        cases,
+        prover: |case| provers::certified(case, &["it", "even", "fault"], SEARCHES, 3_000),
+        oracles: &[("false", |case, _| exhaustive(&case.text, 3, &["it", "fault"]))],
+        confirm: oracles::replays,
+        minimums: &[("counter", AtLeast(2)), ("false", AtLeast(2))],
+    };
+    row.run();
+}
+
 #[test]
 fn no_proof_with_a_natural_or_a_copied_counter_is_refuted() {
     let mut cases = generate(seeds(40, 150), |seed| {

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_driver::Request;
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::every;
 
-use super::{emit, load, source};
+use super::{check_watched, emit, load, source};
 
 /// Returns the verdicts for `properties`, or for the default ones.
 fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
@@ -26,7 +26,7 @@ fn seeded_verdicts(text: &str, properties: &[&str], seed: u64) -> BTreeMap<Strin
     let selected = paramcheck_driver::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}", selected.problems);
 
-    let results = check_with_defaults(
+    let results = check_watched(
         &*model,
         &selected.properties,
         &Options { seed, ..Options::default() },

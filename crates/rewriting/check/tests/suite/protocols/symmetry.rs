@@ -2,11 +2,10 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_test_support::traces::replay;
 
-use super::{load, sized, source};
+use super::{check_watched, load, sized, source};
 use crate::suite::ALL;
 
 fn count_orbits(text: &str, size: usize) -> String {
@@ -44,7 +43,7 @@ fn counterexamples_are_runs_beyond_the_limit_on_ties() {
     let mut model = sized(&*load(&source), 12..=12).unwrap();
     let properties = paramcheck_driver::select(&mut *model, &[]).properties;
     let options = Options { reduction: Some("all"), max_states: Some(100), ..Options::default() };
-    let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
+    let results = check_watched(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     assert_eq!(
         results.iter().map(|result| result.verdict()).collect_vec(),
         [Verdict::Violated, Verdict::Proved]

@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_driver::Request;
 use paramcheck_interface::{Certified, CheckResult, Options, Verdict};
 use paramcheck_rewriting_automata::direct::live::LivenessOutcome;
 use paramcheck_rewriting_certificate::check::live::LivenessClaim;
@@ -21,7 +21,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 use pretty_assertions::assert_eq;
 
-use super::{load, sized, source};
+use super::{check_watched, load, sized, source};
 use crate::suite::ALL;
 
 /// Checks `properties` on the instances with up to `size` components. Returns `None` if there are none.
@@ -30,10 +30,7 @@ fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResu
     let requests = properties.iter().map(|text| Request { text: text.clone(), kind: None }).collect_vec();
     let selected = paramcheck_driver::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}\n{text}", selected.problems);
-    Some(
-        check_with_defaults(&*model, &selected.properties, &Options::default(), &Budget::unlimited())
-            .unwrap(),
-    )
+    Some(check_watched(&*model, &selected.properties, &Options::default(), &Budget::unlimited()).unwrap())
 }
 
 /// Random fairness declarations, and a property of each form.
@@ -249,7 +246,7 @@ fn verdict_for_all_sizes(text: &str, property: &str) -> Verdict {
         paramcheck_driver::select(&mut *model, &[Request { text: property.to_owned(), kind: None }])
             .properties;
     let options = Options { max_states: Some(2_000), ..Options::default() };
-    check_with_defaults(&*model, &selected, &options, &Budget::unlimited()).unwrap()[0].verdict()
+    check_watched(&*model, &selected, &options, &Budget::unlimited()).unwrap()[0].verdict()
 }
 
 #[test]
@@ -296,9 +293,8 @@ fn conditions_are_proved_for_all_sizes_and_certified() {
         let selected =
             paramcheck_driver::select(&mut *model, &[Request { text: "served".to_owned(), kind: None }])
                 .properties;
-        let result = check_with_defaults(&*model, &selected, &Options::default(), &Budget::unlimited())
-            .unwrap()
-            .remove(0);
+        let result =
+            check_watched(&*model, &selected, &Options::default(), &Budget::unlimited()).unwrap().remove(0);
         (model, result)
     };
     let (strong, proved) = decide("strong");

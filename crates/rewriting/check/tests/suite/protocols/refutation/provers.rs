@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Request, check_with_defaults, select};
+use paramcheck_driver::{Request, select};
 use paramcheck_interface::{Bounds, Certified, CheckResult, Failure, Model, Options, Selection, Verdict};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
 use paramcheck_rewriting_logic::proof::Inference;
@@ -17,7 +17,9 @@ use paramcheck_test_support::scale::is_fresh;
 
 use super::harness::{Case, Finding, Findings};
 use super::models;
-use crate::suite::protocols::{SEARCHES, caps, clauses, expansion, induction, rankings, sized, temporal};
+use crate::suite::protocols::{
+    SEARCHES, caps, check_watched, clauses, expansion, induction, rankings, sized, temporal,
+};
 
 /// The time for the model of a fresh seed, since checking a certificate about numbers can take minutes within the
 /// work limit. The thresholds hold without these models, so they do not depend on the machine.
@@ -47,7 +49,7 @@ pub(super) fn decide(
     let requests: Vec<_> =
         names.iter().map(|name| Request { text: (*name).to_owned(), kind: None }).collect();
     let properties = select(model, &requests).properties;
-    check_with_defaults(model, &properties, options, budget)
+    check_watched(model, &properties, options, budget)
 }
 
 /// Returns the rules that a proof uses.
