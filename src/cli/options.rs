@@ -302,7 +302,7 @@ pub(super) struct EngineOptions {
     #[arg(long, value_name = "LIST", help_heading = ENGINE)]
     pub invariants: Option<String>,
     /// Do not use these methods for all sizes, as in z3,probe. --verbose lists those that were tried
-    #[arg(long, value_name = "LIST", help_heading = ENGINE)]
+    #[arg(long, value_name = "LIST", value_parser = values::parse_methods, help_heading = ENGINE)]
     skip: Option<String>,
 }
 

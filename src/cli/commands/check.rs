@@ -12,8 +12,8 @@ use paramcheck_base::limits::Budget;
 use paramcheck_driver::text;
 use paramcheck_files::Mode;
 use paramcheck_interface::{
-    Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Reason, Selection,
-    Status, Verdict,
+    Advice, CheckResult, Explanation, Extent, Failure, Inclusion, Kind, Options, PropertyId, Reason,
+    Selection, Status, Verdict,
 };
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::{columns, printable};
@@ -83,12 +83,6 @@ impl Run for Arguments {
         self.cluster.exclude("--simulate", self.random.is_given())?;
         // Only the default engine is distributed, and the message rounds of two engines would interfere.
         self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
-        if self.why && self.scope.is_given() {
-            return Err(Error::usage(
-                "--why explains a proof for all sizes: omit --size, --max-size and --tree. \
-                 `paramcheck draw FILE --what proof --size N` shows an invariant in one instance",
-            ));
-        }
         if !self.watch {
             return self.run_once(session);
         }
@@ -161,15 +155,15 @@ impl Arguments {
         let properties = selected.properties;
         let is_comparison =
             |id: &PropertyId| subject.model.properties()[id.index()].kind == Kind::Equivalence;
-        if self.why && !properties.iter().any(is_comparison) {
+        let is_concrete = subject.model.enclosing_family().is_none();
+        if self.why && is_concrete && !self.scope.is_given() && !properties.iter().any(is_comparison) {
             subject.family("--why")?;
         }
         if self.list {
             return list(session, &subject);
         }
-        if self.certificate.is_some() && subject.model.family().is_none() {
-            let help = "check a parameterized model, without --size, --max-size or --tree";
-            return Err(Failure::unsupported("only a proof for all sizes has a certificate", help).into());
+        if self.certificate.is_some() && is_concrete {
+            return Err(needs_all_sizes().into());
         }
         session.header(&subject)?;
         if properties.is_empty() {
@@ -258,6 +252,11 @@ impl Arguments {
         })
     }
 
+    /// Whether a result covers only the instances that the user has selected.
+    fn is_about_selection(&self, result: &CheckResult) -> bool {
+        self.scope.is_given() && result.scope.extent != Extent::AllSizes
+    }
+
     fn explain(
         &self,
         session: &mut Session,
@@ -268,7 +267,12 @@ impl Arguments {
         if !self.why || result.verdict() == Verdict::Violated {
             return Ok(None);
         }
-        let explained = match subject.model.family() {
+        let explained = match subject.model.enclosing_family() {
+            _ if self.is_about_selection(result) => {
+                let remark = "no explanation: only a result for all sizes has one. \
+                    `paramcheck draw FILE --what proof --size N` shows an invariant in one instance";
+                Ok(Explanation { remarks: vec![remark.to_owned()], ..Explanation::default() })
+            }
             Some(family) => family.explain(result, &Selection::Typical, false, budget),
             None => subject
                 .model
@@ -294,7 +298,12 @@ impl Arguments {
     ) -> Result<(), Error> {
         let Some(path) = &self.certificate else { return Ok(()) };
         let name = files::name(path);
-        let Some(text) = subject.family("--certificate")?.certificate(result) else {
+        if result.verdict() == Verdict::Proved && self.is_about_selection(result) {
+            return Err(needs_all_sizes().into());
+        }
+
+        let family = subject.model.enclosing_family().ok_or_else(needs_all_sizes)?;
+        let Some(text) = family.certificate(result) else {
             if result.verdict() == Verdict::Proved {
                 let message =
                     format!("no certificate written to {name}: this method does not produce certificates");
@@ -307,6 +316,12 @@ impl Arguments {
         };
         Ok(files::save(path, Mode::Replace, "the certificate to ", &text)?)
     }
+}
+
+/// Returns the error for `--certificate` without a proof for all sizes.
+fn needs_all_sizes() -> Failure {
+    let help = "check a parameterized model, without --size, --max-size or --tree";
+    Failure::unsupported("only a proof for all sizes has a certificate", help)
 }
 
 /// Writes the counterexample to `path`, and suggests stepping through it as the first piece of advice.

@@ -142,6 +142,15 @@ pub(super) fn parse_engine(text: &str) -> Result<String, String> {
     Ok(text.trim().to_owned())
 }
 
+/// Checks the names at once, since the methods themselves may never be asked for a result.
+pub(super) fn parse_methods(list: &str) -> Result<String, String> {
+    let known = paramcheck_rewriting_check::method_names();
+    match list.split(',').find(|name| !known.iter().any(|method| method == name)) {
+        Some(name) => Err(format!("there is no method `{name}`; give some of {}", known.join(", "))),
+        None => Ok(list.to_owned()),
+    }
+}
+
 pub(super) fn parse_schedule(text: &str) -> Result<Schedule, String> {
     let found = Schedule::ALL.into_iter().find(|schedule| schedule.name() == text);
     found.ok_or_else(|| format!("give one of {}", Schedule::ALL.map(Schedule::name).iter().join(", ")))

@@ -418,6 +418,13 @@ impl Results<'_, '_> {
                 .any(|known| known.message == warning.message && known.span() == warning.span())
         });
         self.warnings.extend_from_slice(&result.warnings);
+        if let Some(skipped) = self.options.skip
+            && result.verdict() == Verdict::Unknown
+            && self.model.enclosing_family().is_some()
+        {
+            let names = skipped.split(',').unique().map(|name| format!("`{name}`")).join(", ");
+            result.remarks.push(format!("--skip left out {names}"));
+        }
         (self.events)(CheckEvent::Verdict(id, &result));
 
         if self.plan.with_advice

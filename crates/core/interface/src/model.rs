@@ -86,6 +86,12 @@ pub trait Model: Send + Sync {
     fn family(&self) -> Option<&dyn Family> {
         None
     }
+
+    /// Like [`Model::family`], but also for selected instances, if a proof for all sizes can decide their properties.
+    /// The family then serves only to explain such a proof, and to write its certificate.
+    fn enclosing_family(&self) -> Option<&dyn Family> {
+        self.family()
+    }
 }
 
 /// A built-in or external engine, with the data that it caches between properties.

@@ -109,6 +109,10 @@ impl Model for RewritingModel {
     fn family(&self) -> Option<&dyn Family> {
         self.selected.is_none().then_some(self)
     }
+
+    fn enclosing_family(&self) -> Option<&dyn Family> {
+        Some(self)
+    }
 }
 
 impl RewritingModel {

@@ -28,3 +28,4 @@ mod semantics;
 
 pub use engines::mona_worker;
 pub use language::{Cubicle, Generated, Rewriting};
+pub use paramcheck_rewriting_strategy::schedule::method_names;

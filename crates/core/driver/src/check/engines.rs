@@ -185,7 +185,8 @@ impl Engine<'_> {
     }
 }
 
-/// Records that `result` comes from the engine `name`, which started at `begin`.
+/// Records that `result` comes from the engine `name`, which started at `begin`. If that has passed the property on to
+/// another engine, the result already names the latter.
 fn attribute(result: &mut CheckResult, name: &str, begin: Instant) {
     if result.elapsed.is_zero() {
         result.elapsed = begin.elapsed();
@@ -194,7 +195,7 @@ fn attribute(result: &mut CheckResult, name: &str, begin: Instant) {
         Status::Unknown { unknown } => Some(unknown.clone()),
         _ => None,
     };
-    let engine = name.to_owned();
+    let engine = result.engines.pop().map_or_else(|| name.to_owned(), |run| run.engine);
     let verdict = result.verdict();
     result.engines = vec![EngineRun { engine, verdict, unknown, elapsed: result.elapsed }];
 }

@@ -167,6 +167,10 @@ impl Model for Sliced {
     fn family(&self) -> Option<&dyn Family> {
         self.slice.selected.is_none().then_some(self)
     }
+
+    fn enclosing_family(&self) -> Option<&dyn Family> {
+        Some(self)
+    }
 }
 
 impl Family for Sliced {

@@ -6,8 +6,8 @@ use std::time::Duration;
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant, Progress};
 use paramcheck_interface::{
-    Advice, Bounds, CheckResult, Extent, Failure, Family, Inclusion, Kind, Model, Options, Property,
-    PropertyId, Reason, Selection, Status, Unknown, Verdict,
+    Advice, Bounds, CheckResult, EngineRun, Extent, Failure, Family, Inclusion, Kind, Model, Options,
+    Property, PropertyId, Reason, Selection, Status, Unknown, Verdict,
 };
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::system::System;
@@ -147,14 +147,26 @@ pub(crate) fn prove_all_sizes(
     let Options { seed, memory, host, .. } = options;
     let options = Options { skip: Some(&skip), seed, memory, host, ..Options::default() };
 
-    let general = match family.checker(DIRECT, &options)?.decide(&[id], &detached) {
+    let mut general = match family.checker(DIRECT, &options)?.decide(&[id], &detached) {
         Ok(mut results) => results.remove(0)?,
         Err(Failure::Input(_) | Failure::Stopped(_)) => return Ok(()),
         Err(failure) => return Err(failure),
     };
-    if general.verdict() == Verdict::Proved {
-        // The driver then measures the time of both attempts.
-        *result = CheckResult { elapsed: Duration::ZERO, ..general };
+    if general.verdict() != Verdict::Proved {
+        return Ok(());
     }
+
+    // The warnings about the selected instances remain true. One about all sizes at the same position says more.
+    for warning in result.warnings.drain(..) {
+        if !general.warnings.iter().any(|other| other.code == warning.code && other.span() == warning.span())
+        {
+            general.warnings.push(warning);
+        }
+    }
+
+    // The driver then measures the time of both attempts.
+    let elapsed = Duration::ZERO;
+    let run = EngineRun { engine: DIRECT.to_owned(), verdict: Verdict::Proved, unknown: None, elapsed };
+    *result = CheckResult { elapsed, engines: vec![run], ..general };
     Ok(())
 }
