@@ -17,7 +17,11 @@ pub(crate) fn format_command(
         ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
     words.push(if may_be_command { format!("./{path}") } else { argument(path) });
     let Settings { parameters, replicated, schedule, fairness, options: language_options } = settings;
-    words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
+    for (name, value) in parameters {
+        if !options.iter().any(|option| option.split_once('=').is_some_and(|(given, _)| given == name)) {
+            words.push(format!("{name}={value}"));
+        }
+    }
     words.extend(replicated.iter().map(|name| format!("{name}=any")));
     let common = [
         ("language", language),

@@ -19,6 +19,7 @@ use paramcheck_checker::concrete::relevant_scope;
 use paramcheck_interface::{
     CheckResult, Extent, Failure, Fairness as Level, Inclusion, Property, Scope, Selection, Settings, Status,
 };
+use paramcheck_rewriting_certificate::generalization::Source;
 use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::lower;
@@ -144,6 +145,13 @@ impl RewritingModel {
             goals: &self.goals,
             fairness: self.core.settings.fairness,
         }
+    }
+
+    /// Returns the text of the model, unless it is written for another tool.
+    pub(crate) fn text(&self) -> Option<Source<'_>> {
+        let source =
+            Source { syntax: &self.syntax, constants: self.protocol.constants(), defined: &self.defined };
+        (!self.dialect.is_imported).then_some(source)
     }
 
     /// The system that explanations and pictures show: the trivial expansion, or else the architecture.

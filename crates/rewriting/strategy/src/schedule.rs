@@ -334,6 +334,16 @@ impl<'p, 's> Scheduler<'p, 's> {
     /// the mirror, or else the end of the turn.
     pub(crate) fn transfer(&mut self, method: &str, task: &mut Task<'s>) -> Result<Box<Proof>, Ending> {
         let position = self.add(task.id);
+        self.transfer_from(position, method, task)
+    }
+
+    /// Like [`Scheduler::transfer`], if the task at `position` stands for `task`.
+    pub(crate) fn transfer_from(
+        &mut self,
+        position: usize,
+        method: &str,
+        task: &mut Task<'s>,
+    ) -> Result<Box<Proof>, Ending> {
         for record in self.tasks[position].log.drain(..) {
             task.log.push(Record { method: format!("{method}/{}", record.method), ..record });
         }

@@ -13,6 +13,7 @@ use paramcheck_rewriting_automata::record::QueryRecord;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Extension};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_certificate::data::ranking::RankingCertificate;
+use paramcheck_rewriting_certificate::generalization::Generalization;
 use paramcheck_rewriting_certificate::relaxation::Relaxation;
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis};
 use paramcheck_rewriting_clauses::{Outcome, Outcomes};
@@ -68,6 +69,8 @@ pub struct Task<'a> {
     pub suspects: Vec<RewritingTree>,
     /// The levels below the granted fairness that do not suffice, each with an instance that shows it.
     pub refuted_levels: BTreeMap<Strength, RewritingTree>,
+    /// Other values for some large numbers of the model, by number, with which the property is violated.
+    pub violating_numbers: BTreeMap<i64, i64>,
     /// The formulas that MONA has decided.
     pub queries: Vec<QueryRecord>,
     /// The turns so far.
@@ -115,6 +118,15 @@ pub enum Proof {
     },
     /// A proof about the model without some initial conditions.
     Relaxed(Relaxation, Box<Proof>),
+    /// A proof about the model with parameters for some numbers, and with `nat` for some ranges.
+    Generalized {
+        /// The edits.
+        generalization: Generalization,
+        /// The proof that the generalized model has no runtime error.
+        fault: Box<Proof>,
+        /// The proof of the [obligation](Generalization::obligation) of the property.
+        proof: Box<Proof>,
+    },
     /// Z3 has found the property to be inductive, together with some invariants.
     Smt {
         /// The names of those in the model.
@@ -145,9 +157,10 @@ impl Proof {
     /// Returns the proof about the model that remains after all transformations.
     pub fn innermost(&self) -> &Proof {
         match self {
-            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) | Proof::GivenSmt(_, proof) => {
-                proof.innermost()
-            }
+            Proof::Counters { proof, .. }
+            | Proof::Relaxed(_, proof)
+            | Proof::Generalized { proof, .. }
+            | Proof::GivenSmt(_, proof) => proof.innermost(),
             _ => self,
         }
     }
@@ -158,9 +171,10 @@ impl Proof {
             Proof::Recurrence(RecurrenceProof { strength, .. }) | Proof::Ranking { strength, .. } => {
                 Some(*strength)
             }
-            Proof::Counters { proof, .. } | Proof::Relaxed(_, proof) | Proof::GivenSmt(_, proof) => {
-                proof.strength()
-            }
+            Proof::Counters { proof, .. }
+            | Proof::Relaxed(_, proof)
+            | Proof::Generalized { proof, .. }
+            | Proof::GivenSmt(_, proof) => proof.strength(),
             Proof::Types
             | Proof::Exhaustive(_)
             | Proof::Invariant(..)
@@ -189,6 +203,11 @@ impl Proof {
                 };
                 Some(AnyProof::Relaxed { without: *without, proof: proof.into() })
             }
+            Proof::Generalized { generalization, fault, proof } => Some(AnyProof::Generalized {
+                generalization: generalization.clone(),
+                fault: fault.certificate()?.into(),
+                proof: proof.certificate()?.into(),
+            }),
             Proof::Invariant(proved, expansion) => {
                 let proof = match &proved.clauses {
                     Some(clauses) => {
@@ -353,6 +372,7 @@ impl<'a> Task<'a> {
             cleared: Vec::new(),
             suspects: Vec::new(),
             refuted_levels: BTreeMap::new(),
+            violating_numbers: BTreeMap::new(),
             queries: Vec::new(),
             log: Vec::new(),
         }

@@ -40,6 +40,10 @@ pub(crate) mod rounds {
     pub(crate) const LEMMAS_ROUND: usize = 4;
     /// The number of rounds by which that work then lags behind.
     pub(crate) const LEMMAS_LAG: usize = 2;
+    /// The first round with work on a generalized model. Most proofs of the model itself come before.
+    pub(crate) const GENERALIZED_ROUND: usize = 3;
+    /// The number of rounds by which that work lags behind, until the last round.
+    pub(crate) const GENERALIZED_LAG: usize = 2;
 }
 
 /// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws` (e4e11ea65).

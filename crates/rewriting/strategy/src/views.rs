@@ -6,12 +6,14 @@
 //! | a system without variables | the trivial expansion, or else an expansion for one property |
 //! | a theory | the translation of the model |
 //!
-//! Four changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
-//! by counts, `relaxed` omits initial conditions, and `lemmas` assumes what Z3 has proved.
+//! Five changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
+//! by counts, `relaxed` omits initial conditions, `generalized` replaces large numbers by parameters, and `lemmas` assumes
+//! what Z3 has proved.
 
 pub(crate) mod arithmetic;
 pub mod counters;
 mod failing;
+mod generalized;
 mod guides;
 mod lemmas;
 mod reduced;
@@ -22,6 +24,7 @@ pub mod system;
 pub mod theory;
 
 pub use failing::FailingSteps;
+pub(crate) use generalized::GeneralizedView;
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
 pub(crate) use relaxed::RelaxedView;
@@ -37,6 +40,7 @@ use std::sync::Arc;
 
 use paramcheck_base::index::Idx;
 use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_certificate::generalization::Source;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::expansion::Expansion;
@@ -78,6 +82,7 @@ impl<T> Lazy<T> {
 pub struct Storage {
     reduced: Lazy<Box<reduced::Reduced>>,
     relaxed: OnceCell<Vec<relaxed::Relaxed>>,
+    generalized: OnceCell<Vec<generalized::Generalized>>,
     whole: OnceCell<Box<Storage>>,
     restricted: [OnceCell<Box<lemmas::Restricted>>; lemmas::MAX_VERSIONS],
     orders: Lazy<Vec<Order>>,
@@ -107,6 +112,8 @@ struct Views<'s> {
 pub struct Problem<'s> {
     /// The model.
     pub subject: Subject<'s>,
+    /// Its text, if the methods may generalize that.
+    pub source: Option<Source<'s>>,
     /// The user's choices.
     pub tuning: &'s Tuning,
     /// The facts that the searches have collected so far.
@@ -120,6 +127,7 @@ pub struct Problem<'s> {
     theories_with_orders: Lazy<Vec<TheoryView<'s>>>,
     reduced: OnceCell<Box<ReducedView<'s>>>,
     relaxed: OnceCell<Vec<RelaxedView<'s>>>,
+    generalized: OnceCell<Vec<GeneralizedView<'s>>>,
     whole: OnceCell<Box<Problem<'s>>>,
     restricted: [OnceCell<Box<Problem<'s>>>; lemmas::MAX_VERSIONS],
     /// The results of Z3.
@@ -146,6 +154,7 @@ impl<'s> Problem<'s> {
         assert!(storage.by_property.get().is_none());
         Problem {
             subject,
+            source: None,
             tuning,
             seen: RefCell::default(),
             storage,
@@ -156,6 +165,7 @@ impl<'s> Problem<'s> {
             theories_with_orders: Lazy::default(),
             reduced: OnceCell::new(),
             relaxed: OnceCell::new(),
+            generalized: OnceCell::new(),
             whole: OnceCell::new(),
             restricted: Default::default(),
             solved: RefCell::default(),

@@ -68,6 +68,7 @@ impl Engine for AllSizes<'_> {
         let premise = model.find(FAULT).filter(|fault| model.can_fault && !properties.contains(fault));
         let storage = Storage::default();
         let mut problem = Problem::new(model.subject(), &self.tuning, &storage);
+        problem.source = model.text();
         problem.is_watched = self.shows_interim && purpose == Purpose::Report;
         let problem = &problem;
         let result_of = |task: &Task<'_>| self.result(problem, task, properties, budget);

@@ -54,6 +54,7 @@ pub(crate) fn certify(
         protocol: &model.protocol,
         properties: &names.zip_eq(&model.goals).collect_vec(),
         fairness: model.core.settings.fairness.map(strength),
+        source: model.text(),
     };
     let claim = match paramcheck_rewriting_certificate::certify(subject, &file.text, budget) {
         Ok(claim) => claim,

@@ -12,6 +12,8 @@ use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, ProvedLemma};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
+use paramcheck_rewriting_certificate::generalization::Generalization;
+use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -64,6 +66,18 @@ pub(crate) fn result(
 
         task::Proof::Relaxed(_, relaxed) => {
             result(model, problem, task, (**relaxed).clone(), evidence, budget)
+        }
+        task::Proof::Generalized { generalization, fault, proof: general } => {
+            let mut result = result(model, problem, task, (**general).clone(), evidence, budget);
+            if let Status::Proved { proof } = &mut result.status
+                && proof.checked_by == CheckedBy::Certificate
+                && fault.certificate().is_none()
+            {
+                proof.method += &format!("; `{FAULT}` by Z3");
+                proof.checked_by = CheckedBy::OtherVerifier;
+            }
+            evidence.explanation.splice(0..0, explain_generalization(model, generalization));
+            result
         }
         task::Proof::GivenSmt(lemmas, given) => {
             let mut result = result(model, problem, task, (**given).clone(), evidence, budget);
@@ -196,6 +210,7 @@ pub(crate) fn certified(proof: &AnyProof) -> Proof {
         AnyProof::Types => Proof::new(BY_TYPES, CheckedBy::Certificate),
         AnyProof::Extended { proof, .. }
         | AnyProof::Relaxed { proof, .. }
+        | AnyProof::Generalized { proof, .. }
         | AnyProof::Expansion { proof, .. } => certified(proof),
         AnyProof::Counters { proof, .. } => counters::method(certified(proof)),
         AnyProof::Assuming { lemmas, proof } => with_lemmas(certified(proof), lemmas),
@@ -288,6 +303,22 @@ fn explain_clauses(model: &RewritingModel, proved: &Proved) -> Vec<String> {
             "// {} {listed}",
             if stated.are_inductive { "inductive as written:" } else { "together with" }
         ));
+    }
+    lines
+}
+
+/// Describes the model that a proof is about, and declares the names that its lemmas may use.
+fn explain_generalization(model: &RewritingModel, generalization: &Generalization) -> Vec<String> {
+    let Generalization { parameters, assumptions, ranges } = generalization;
+    let mut lines = Vec::new();
+    for (name, number) in parameters.iter().filter(|(name, _)| !model.protocol.declares(name)) {
+        lines.push(format!("const {name} = {number};"));
+    }
+    if !parameters.is_empty() {
+        lines.push(format!("// the proof treats constants as parameters, with {}", assumptions.join(" & ")));
+    }
+    if !ranges.is_empty() {
+        lines.push(format!("// the proof gives the type `nat` to {}", smt::quoted(ranges)));
     }
     lines
 }

@@ -1,6 +1,7 @@
 //! The result for an undecided property: how far the search came, and what has stopped each prover.
 
 pub(crate) mod interim;
+mod other_numbers;
 
 use std::ops::RangeInclusive;
 
@@ -239,6 +240,7 @@ pub(crate) fn result(
     if has_all_values && (task.gap.is_some() || task.explored.up_to_size > 0) {
         evidence.next_sizes = next_sizes(model, problem, task, &mut result, budget);
     }
+    other_numbers::add(model, problem.tuning, task, &mut result, budget);
     result
 }
 

@@ -21,6 +21,7 @@ use serde::Deserialize;
 
 use crate::check::{self, Rejection, clauses, live, ranking};
 use crate::data::document::{AnyProof, Document, Extension, FORMAT, ProvedLemma, Side, VERSION};
+use crate::generalization::Source;
 use crate::premise::{Start, every_instance_starts};
 
 /// The model that a certificate is checked against.
@@ -32,6 +33,8 @@ pub struct Subject<'a> {
     pub properties: &'a [(&'a str, &'a Goal)],
     /// The fairness that the user has chosen instead of the declared one, if any.
     pub fairness: Option<Strength>,
+    /// The text of the protocol and the properties, unless an importer has changed their meaning.
+    pub source: Option<Source<'a>>,
 }
 
 /// The claim of an accepted certificate. In every instance that satisfies the model's assumptions, the property holds
@@ -95,17 +98,15 @@ pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Clai
     // A step with a runtime error does not fire, and an instance without an initial state has no run. Either would
     // make a proof vacuous.
     let start = Start::read(subject.protocol, document.initial.as_ref(), budget)?;
-    subject.check_safety(FAULT, &Violation::Fault, &document.fault, budget).map_err(
-        |reason| match reason {
-            Rejection::Stopped(_) => reason,
-            _ => Rejection::Safety { field: FAULT, reason: Box::new(reason) },
-        },
-    )?;
+    let fault = Goal::Safety(Violation::Fault);
+    subject.check(FAULT, &fault, &document.fault, budget).map_err(|reason| match reason {
+        Rejection::Stopped(_) => reason,
+        _ => Rejection::Safety { field: FAULT, reason: Box::new(reason) },
+    })?;
 
     match (goal, &document.proof) {
+        (_, Some(proof)) => subject.check(name, goal, proof, budget)?,
         (Goal::Safety(Violation::Fault), None) => {}
-        (Goal::Safety(violation), Some(proof)) => subject.check_safety(name, violation, proof, budget)?,
-        (Goal::Temporal(temporal), Some(proof)) => subject.check_liveness(name, temporal, proof, budget)?,
         (_, None) => return Err(inapplicable("it has no `proof`").into()),
     }
 
@@ -158,6 +159,27 @@ impl Subject<'_> {
     fn temporal(&self, name: &str) -> Result<&Temporal, Rejection> {
         let Goal::Temporal(temporal) = self.goal(name)? else { return Err(wrong_kind(name)) };
         Ok(temporal)
+    }
+
+    /// Checks a proof that is not part of another one. Only here does the source describe the protocol.
+    fn check(&self, name: &str, goal: &Goal, proof: &AnyProof, budget: &Budget) -> Result<(), Rejection> {
+        let AnyProof::Generalized { generalization, fault, proof } = proof else {
+            return match goal {
+                Goal::Safety(violation) => self.check_safety(name, violation, proof, budget),
+                Goal::Temporal(temporal) => self.check_liveness(name, temporal, proof, budget),
+            };
+        };
+
+        let source = self.source.ok_or_else(|| inapplicable("this model cannot be generalized"))?;
+        let generalized = generalization.apply(source).map_err(inapplicable)?;
+
+        let properties: Vec<_> =
+            generalized.definitions.iter().map(|it| (it.name.as_str(), &it.goal)).collect();
+        let subject =
+            Subject { protocol: &generalized.protocol, properties: &properties, source: None, ..*self };
+        subject.check_safety(FAULT, &Violation::Fault, fault, budget)?;
+        let obligation = generalization.obligation(name);
+        subject.check(obligation, subject.goal(obligation)?, proof, budget)
     }
 
     /// Checks the proof of a safety property, against the translation that its kind is about.
@@ -226,6 +248,7 @@ impl Subject<'_> {
 
             AnyProof::Relaxed { without, proof } => Subject { protocol: &without.apply(protocol), ..*self }
                 .check_safety(name, violation, proof, budget),
+            AnyProof::Generalized { .. } => Err(nested_generalization()),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) | AnyProof::Cases { .. } => Err(wrong_kind(name)),
         }
     }
@@ -369,6 +392,7 @@ impl Subject<'_> {
                 let expand = if *is_coarse { LiveExpansion::control } else { LiveExpansion::new };
                 (expand(protocol, goal, budget), recurrence)
             }
+            AnyProof::Generalized { .. } => return Err(nested_generalization()),
             AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Assuming { .. } => {
                 return Err(wrong_kind(name));
             }
@@ -388,6 +412,10 @@ impl Subject<'_> {
 
 fn inapplicable(reason: impl Display) -> Rejection {
     Rejection::Inapplicable(reason.to_string())
+}
+
+fn nested_generalization() -> Rejection {
+    inapplicable("a proof about a generalized model cannot be part of another proof")
 }
 
 fn wrong_kind(name: &str) -> Rejection {

@@ -36,6 +36,7 @@
 pub mod check;
 mod claim;
 pub mod data;
+pub mod generalization;
 pub mod premise;
 pub mod program;
 pub mod relaxation;

@@ -26,6 +26,7 @@ use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::printable::escape;
 use paramcheck_text::source::SourceFile;
 
+use crate::generalization::Source;
 use crate::{Claim, NoClaim, Subject, certify, claimed_property};
 
 const HELP: &str = "\
@@ -127,7 +128,7 @@ fn strength(word: &str) -> Result<Option<Strength>, String> {
 /// Checks a certificate. Returns the exit code and the verdict, or a message about invalid input.
 fn run(arguments: &Arguments) -> Result<(u8, String), String> {
     let [model, certificate] = &arguments.files[..] else { return Err(HELP.to_owned()) };
-    let Model { syntax, mut protocol, slice } = load(&read(model)?, &arguments.values)?;
+    let Model { mut syntax, mut protocol, slice } = load(&read(model)?, &arguments.values)?;
     let certificate = read(certificate)?;
 
     let context = Definitions { protocol: &protocol };
@@ -141,13 +142,22 @@ fn run(arguments: &Arguments) -> Result<(u8, String), String> {
         let claimed = claimed_property(&certificate.text);
         if kept.iter().any(|definition| Some(&definition.name) == claimed.as_ref()) {
             definitions = kept;
+            syntax = slice.syntax;
             protocol = slice.protocol;
         }
     }
 
     let properties =
         definitions.iter().map(|definition| (definition.name.as_str(), &definition.goal)).collect_vec();
-    let subject = Subject { protocol: &protocol, properties: &properties, fairness: arguments.fairness };
+    let mut defined = Vec::new();
+    if let (Some(text), Some(wanted)) = (&arguments.property, &wanted)
+        && *text != wanted.name
+    {
+        defined.push((wanted.kind, text.clone()));
+    }
+    let source = Some(Source { syntax: &syntax, constants: protocol.constants(), defined: &defined });
+    let subject =
+        Subject { protocol: &protocol, properties: &properties, fairness: arguments.fairness, source };
     let (code, verdict) = match certify(subject, &certificate.text, &Budget::unlimited()) {
         Ok(claim) if wanted.is_some_and(|wanted| wanted.name != definitions[claim.property].name) => {
             (REJECTED, format!("rejected: the certificate is for `{}`", definitions[claim.property].name))

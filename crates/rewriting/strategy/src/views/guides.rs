@@ -20,7 +20,7 @@ use paramcheck_rewriting_translation::monitor::Monitor;
 
 use super::{Problem, TheoryView};
 use crate::subject::Subject;
-use crate::task::{Decision, Ending, Obstacle, Task, require};
+use crate::task::{Decision, Ending, Obstacle, Proof, Task, require};
 use crate::work::{SAMPLES, metered};
 
 /// The model with the additions for one attempt at a liveness property, or at some safety properties.
@@ -111,6 +111,7 @@ impl<'s> Problem<'s> {
         let is_named = self.subject.protocol.hints.values().any(|hints| hints.lemmas.contains(&property));
         if (is_named || matches!(task.goal, Goal::Safety(_)))
             && let Some(Ok(Decision::Proved(proof))) = &task.decision
+            && !matches!(**proof, Proof::Generalized { .. })
             && let Some(certificate) = proof.certificate()
         {
             let strength = proof.strength().unwrap_or(Strength::Progress);
@@ -272,6 +273,7 @@ impl<'s> Problem<'s> {
             protocol: self.subject.protocol,
             properties,
             fairness: None,
+            source: None,
         };
         guide.monitors = match checker.monitors(&task.property.name, task.live_goal(), &guide.extension) {
             Ok(monitors) => monitors,

@@ -17,6 +17,7 @@ pub mod arithmetic;
 pub mod arrays;
 pub mod blocks;
 pub mod bystanders;
+pub mod capacities;
 pub mod combination;
 pub mod credits;
 pub mod idioms;

@@ -6,6 +6,7 @@ use super::Certificate;
 use super::clauses::ClauseCertificate;
 use super::live::LivenessCertificate;
 use super::ranking::RankingCertificate;
+use crate::generalization::Generalization;
 use crate::relaxation::Relaxation;
 
 /// The value of [`Document::format`].
@@ -73,6 +74,16 @@ pub enum AnyProof {
         /// The omitted conditions.
         without: Relaxation,
         /// The proof.
+        proof: Box<AnyProof>,
+    },
+    /// A proof about the model with parameters for some numbers, and with `nat` for some ranges. It is never part of
+    /// another proof.
+    Generalized {
+        /// The edits.
+        generalization: Generalization,
+        /// The proof that the generalized model has no runtime error.
+        fault: Box<AnyProof>,
+        /// The proof of the [obligation](Generalization::obligation) of the property.
         proof: Box<AnyProof>,
     },
     /// A liveness proof by the recurrent sets of fair runs.

@@ -22,7 +22,7 @@ fn with_subject<T>(text: &str, fairness: Option<Strength>, run: impl FnOnce(Subj
     let protocol = &protocol(text);
     let declared = Definitions { protocol }.declared(&parse(text).model);
     let properties: Vec<_> = declared.iter().map(|own| (own.name.as_str(), &own.goal)).collect();
-    run(Subject { protocol, properties: &properties, fairness })
+    run(Subject { protocol, properties: &properties, fairness, source: None })
 }
 
 /// Returns the proof that one fair action or lemma is helpful on a set, with obligations that need no invariant.

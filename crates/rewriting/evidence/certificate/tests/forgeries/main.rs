@@ -9,6 +9,7 @@ mod certify;
 mod clauses;
 mod draining;
 mod extensions;
+mod generalizations;
 mod induction;
 mod lemmas;
 mod links;

@@ -60,6 +60,11 @@ pub(crate) enum NamedCondition {
 }
 
 impl Protocol {
+    /// Returns the values of the constants with which the protocol was lowered.
+    pub fn constants(&self) -> &Constants {
+        &self.names.constants
+    }
+
     /// Declares a shared variable that is named after `local`, and starts with any value of its type.
     pub fn add_arbitrary(&mut self, local: &Local) -> VariableId {
         let mut name = local.name.replace(|character: char| !character.is_alphanumeric(), "_");

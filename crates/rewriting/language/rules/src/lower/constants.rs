@@ -20,6 +20,8 @@ pub struct Constants {
     values: BTreeMap<String, i64>,
     /// The names that `param` declares, each with the value to which the user has fixed it, if any.
     parameters: BTreeMap<String, Option<i64>>,
+    /// The numbers that expressions read as parameters, each with the name of its parameter.
+    replaced: BTreeMap<i64, String>,
 }
 
 impl Constants {
@@ -89,6 +91,19 @@ impl Constants {
     /// Returns the value to which the user has fixed the parameter `name`.
     pub fn fixed_parameter(&self, name: &str) -> Option<i64> {
         *self.parameters.get(name)?
+    }
+
+    /// Lets expressions read the parameter `name` in place of `number`. In a type, that name stands for the number. Returns
+    /// `false` if it is a constant with another value.
+    #[must_use]
+    pub fn replace_by_parameter(&mut self, number: i64, name: &str) -> bool {
+        self.replaced.insert(number, name.to_owned());
+        *self.values.entry(name.to_owned()).or_insert(number) == number
+    }
+
+    /// Returns the name of the parameter that [replaces](Constants::replace_by_parameter) a number.
+    pub fn replacement(&self, number: i64) -> Option<&str> {
+        self.replaced.get(&number).map(String::as_str)
     }
 
     /// Evaluates arithmetic on numbers and constants.

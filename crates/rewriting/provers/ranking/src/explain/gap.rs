@@ -16,7 +16,6 @@ use crate::Gap;
 use crate::candidates::Candidates;
 use crate::candidates::deadlines::Deadline;
 use crate::examples::{Example, Examples, Role};
-use crate::tuning::numbers::MAX_CONSTANT;
 
 /// Says which part of a proof is missing.
 pub fn summary(monitor: &Monitor, gap: &Gap) -> String {
@@ -239,20 +238,10 @@ fn known_limit(monitor: &Monitor, gap: &Gap) -> Option<String> {
         Gap::Blocked(_) | Gap::Unsupported(_) | Gap::Stopped(_) => return None,
     };
 
-    // A step that stores a large number is cut in the samples, so that no wait may begin there.
     let bodies = protocol.value_sorts.ideal.as_deref()?;
     let mut advice = None;
-    if matches!(gap, Gap::Enabledness(argument) if argument.helpful.is_empty()) {
-        for body in bodies {
-            body.visit(&mut |part| advice = advice.take().or_else(|| large_constant(protocol, part)));
-        }
-    }
-
     for deadline in Deadline::all(protocol) {
         if deadline.ticks.iter().any(|tick| steps.contains(tick)) {
-            deadline
-                .inequality
-                .visit(&mut |part| advice = advice.take().or_else(|| large_constant(protocol, part)));
             advice = advice.or_else(|| variable_duration(protocol, &deadline));
         }
     }
@@ -266,15 +255,6 @@ fn known_limit(monitor: &Monitor, gap: &Gap) -> Option<String> {
         return Some(text.to_owned());
     }
     advice
-}
-
-/// Returns the advice for an expression, if it is a natural number that no sample reaches.
-fn large_constant(protocol: &Protocol, expression: &Expr) -> Option<String> {
-    let ExprKind::Constant(value) = expression.kind else { return None };
-    let is_large = protocol.natural(&expression.ty).is_some() && value > MAX_CONSTANT as i64;
-    is_large.then(|| {
-        format!("small instances do not reach the constant {value}; declare it as a `param`, so that the proof covers every value")
-    })
 }
 
 /// Returns the advice for a deadline, if its duration is a variable.

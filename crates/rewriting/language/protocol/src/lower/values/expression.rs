@@ -25,6 +25,7 @@ use crate::model::names::{Global, NamedCondition};
 use crate::model::notation::DataType;
 use crate::model::{
     CHOICE, Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, UNBOUNDED, VariableId,
+    build,
 };
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
@@ -289,6 +290,16 @@ impl<'a> Scope<'a> {
         })
     }
 
+    /// Lowers a literal or the value of a constant. In a generalized model, a parameter may replace it.
+    fn number(&self, number: i64, span: Span) -> Expr {
+        let Protocol { names, parameters, variables, .. } = self.protocol;
+        let name = names.constants.replacement(number);
+        match parameters.variables.iter().find(|id| Some(variables[**id].name.as_str()) == name) {
+            Some(&parameter) => Expr { span, ..build::read(self.protocol, parameter, Vec::new()) },
+            None => Expr::constant(number, Type::range(number, number), span),
+        }
+    }
+
     /// Lowers an expression whose outermost operator gives a number or a Boolean.
     fn scalar_form(&mut self, expression: &Expression) -> Lowering<Expr> {
         let span = expression.span;
@@ -296,7 +307,7 @@ impl<'a> Scope<'a> {
             Kind::Number(UNBOUNDED..) => {
                 Err(too_large("this number is 2^61 or more", span).help("use a smaller number"))
             }
-            Kind::Number(number) => Ok(Expr::constant(*number, Type::range(*number, *number), span)),
+            Kind::Number(number) => Ok(self.number(*number, span)),
             Kind::Closure(name, arguments) => self.link(name, arguments, Relation::Closure, span),
             Kind::Quantified(quantifier, binder, body) => self.quantified(*quantifier, binder, body, span),
             Kind::Formula(formula) => self.component_formula(formula, span),
@@ -371,9 +382,7 @@ impl<'a> Scope<'a> {
             .get(&name.text)
             .filter(|_| self.own_variable(&name.text).is_none())
         {
-            Some((Global::Constant(value), _)) => {
-                Ok(Expr::constant(*value, Type::range(*value, *value), span).into())
-            }
+            Some((Global::Constant(value), _)) => Ok(self.number(*value, span).into()),
             Some((Global::Symbol(symbol), _)) => {
                 let value = symbol.index() as i64;
                 Ok(Expr::constant(value, Domain::Enumeration([value].into()).into(), span).into())
