@@ -33,7 +33,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use super::proofs::NO_INVARIANT;
 use crate::model::words::listed;
 use crate::model::{RewritingModel, sizes};
-use crate::semantics::termination::{self, is_sink};
+use crate::semantics::termination::{self, is_sink, state_suffices};
 
 /// The allowance of the search for a stuck component, in states, and its work, in budget checks.
 const STATES: usize = 3_000;
@@ -237,13 +237,14 @@ fn waits_for_nothing(
 fn never_started(interpreter: &Interpreter<'_>, id: ComponentId, state: &State) -> Option<String> {
     let instance = interpreter.instance;
     let name = &instance.net.components()[id].name;
-    let type_name = &instance.protocol.architecture.types[instance.type_of(id)].name;
+    let ty = instance.type_of(id);
+    let type_name = &instance.protocol.architecture.types[ty].name;
     let (line, place) = match instance.state_slot(id) {
-        Some(slot) => {
+        Some(slot) if state_suffices(instance.protocol, ty, instance.marking(state)[id]) => {
             let state = instance.protocol.symbol(state[slot]);
             (format!("`final {state};` to {type_name}"), format!("in `{state}`"))
         }
-        None => (termination::final_when(interpreter, state)?, "where it holds".to_owned()),
+        Some(_) | None => (termination::final_when(interpreter, state)?, "where it holds".to_owned()),
     };
     Some(format!(
         "{name} still has its initial values; if it may keep them forever, add {line}. That weakens both \
@@ -289,7 +290,7 @@ pub(crate) fn refer_to_local_deadlock(
     proved.advice.push(Advice { text: text.to_owned(), command });
 }
 
-/// Suggests declaring the initial state of a type final, if the component that waits in `example` is in it, and can move
+/// Suggests letting a type stop in its initial state, if the component that waits in `example` is in it, and can move
 /// only when work reaches it. No prover can steer work to a given component.
 pub(crate) fn idle_advice(
     model: &RewritingModel,
@@ -315,10 +316,14 @@ pub(crate) fn idle_advice(
     }
 
     let type_name = &protocol.architecture.types[watched.ty].name;
+    let remedy = if state_suffices(protocol, watched.ty, instance.marking(&example.state)[waiter]) {
+        format!("add `final {};` to {type_name}", protocol.symbol(idle))
+    } else {
+        format!("declare the values with which each {type_name} may end (docs/guides/deadlocks.md)")
+    };
     let text = format!(
-        "an idle {type_name} moves only when work reaches it; if it may stay idle forever, add `final {};` to \
-         {type_name}. That weakens both `local_deadlock` and `deadlock`: they no longer report that work is lost",
-        protocol.symbol(idle)
+        "an idle {type_name} moves only when work reaches it; if it may stay idle forever, {remedy}. That weakens \
+         both `local_deadlock` and `deadlock`: they may no longer report that work is lost"
     );
     Some(Advice { text, command: Vec::new() })
 }

@@ -18,7 +18,7 @@ struct Case {
     suggested: &'static [&'static str],
 }
 
-const CASES: [Case; 8] = [
+const CASES: [Case; 16] = [
     // A leaked lock leaves every thread in its initial state.
     Case {
         text: "var locked: bool = false; system many Thread;
@@ -34,7 +34,7 @@ const CASES: [Case; 8] = [
             action reply(s, c: Actor) when s.state == idle & c.peer == s { c.peer := none; c.state := idle; }
             system many Actor;",
         size: 2,
-        suggested: &["`final idle;` to Actor"],
+        suggested: &["`final when forall x in Actor: x.state == idle & x.peer == none;`"],
     },
     // The same without states. The credit is the only trace of the bug.
     Case {
@@ -83,7 +83,7 @@ const CASES: [Case; 8] = [
             action reply(p: Server) when p.state == waiting & p.callee.state == replying {
                 p.state := working; p.callee.state := idle; p.callee := none; }",
         size: 2,
-        suggested: &["`final idle;` to Server"],
+        suggested: &[],
     },
     // Only the Boolean says whether a switch is busy, but a lost credit shows in a number.
     Case {
@@ -98,6 +98,85 @@ const CASES: [Case; 8] = [
             action consume(s: Switch) when s.sink & s.buffer > 0 { s.buffer -= 1; s.owed := 1; }",
         size: 3,
         suggested: &[],
+    },
+    // Only the bug leads to the second sink.
+    Case {
+        text: "component Client { states idle, sent, done, lost; init idle;
+                idle -> sent with w: Worker { w.busy := true; }
+                sent -> done with w: Worker when BUG == 0 { w.busy := false; }
+                sent -> lost with w: Worker when BUG == 1 & w.busy { w.busy := false; } }
+            component Worker { var busy: bool = false; } system Client, many Worker;",
+        size: 2,
+        suggested: &[],
+    },
+    // Brackets let a worker start with or without work.
+    Case {
+        text: "component Client { states idle, done; init idle; final done; idle -> done; }
+            component Worker { var busy: bool = false; } system Client, many Worker[busy = any];
+            action finish(w: Worker) when w.busy { w.busy := BUG == 1; }",
+        size: 2,
+        suggested: &[],
+    },
+    // Only shared variables show the leaked lock and the unserved job.
+    Case {
+        text: "component Client { states idle, done; init idle; idle -> done when !job { job := true; } }
+            component Worker { var busy: bool = false; } system Client, many Worker; var job, locked: bool = false;
+            action take_job(w: Worker) when job & !locked & !w.busy { w.busy := true; locked := true; }
+            action finish(w: Worker) when w.busy { w.busy := false; if BUG == 0 { locked := false; job := false; } }",
+        size: 2,
+        suggested: &[
+            "`final when (forall x in Client: x.state == done) & (forall y in Worker: y.busy == false) & job == false & locked == false;`",
+        ],
+    },
+    // The same with a shared array that belongs to no component.
+    Case {
+        text: "component Client { states idle, done; init idle; final done; idle -> done { jobs[1] := true; } }
+            component Worker { var busy: bool = false; } system Client, many Worker; var jobs[0..1]: bool = false;
+            action take_job(w: Worker) when jobs[1] & BUG == 0 { w.busy := true; jobs[1] := false; }
+            action finish(w: Worker) when w.busy { w.busy := false; }",
+        size: 2,
+        suggested: &[
+            "`final when (forall x in Client: x.state == done) & (forall y in Worker: y.busy == false) & (forall z in 0..1: jobs[z] == false);`",
+        ],
+    },
+    // A server waits in its initial state, but with a request.
+    Case {
+        text: "component Client { states idle, done; init idle; final done; idle -> done with s: Server { s.pending := true; } }
+            component Server { states ready, serving; init ready; var pending: bool = false;
+                ready -> serving when pending & BUG == 0; serving -> ready { pending := false; } }
+            system Client, Server;",
+        size: 2,
+        suggested: &[
+            "`final when (forall x in Client: x.state == done) & (forall y in Server: y.state == ready & y.pending == false);`",
+        ],
+    },
+    // The request is in a shared variable.
+    Case {
+        text: "component Client { states idle, done; init idle; final done; idle -> done { pending := true; } }
+            component Server { states ready, serving; init ready;
+                ready -> serving when pending & BUG == 0; serving -> ready { pending := false; } }
+            var pending: bool = false; system Client, Server;",
+        size: 2,
+        suggested: &[
+            "`final when (forall x in Client: x.state == done) & (forall y in Server: y.state == ready) & pending == false;`",
+        ],
+    },
+    // The request is in a state, which is not final.
+    Case {
+        text: "component Client { states idle, sent, done; init idle; final done; idle -> sent; }
+            component Server { states ready, serving; init ready; serving -> ready; } system Client, Server;
+            action serve(s: Server, c: Client) when s.state == ready & c.state == sent & BUG == 0 {
+                s.state := serving; c.state := done; }",
+        size: 2,
+        suggested: &["`final ready;` to Server"],
+    },
+    // A job in a sink still has to be cleaned up.
+    Case {
+        text: "component Job { states todo, done; init todo; var dirty: bool = false; todo -> done { dirty := true; } }
+            action clean(j: Job) when j.dirty & (BUG == 0 | exists k in Job: k.state == todo) { j.dirty := false; }
+            system many Job;",
+        size: 2,
+        suggested: &["`final when forall x in Job: x.state == done & x.dirty == false;`"],
     },
 ];
 

@@ -147,7 +147,7 @@ pub fn assigned_variables(protocol: &Protocol) -> BTreeSet<VariableId> {
 }
 
 /// Like [`assigned_variables`], without the assignments of a transition to its own variables that pass `is_ignored`.
-pub(crate) fn assigned_except(
+pub fn assigned_except(
     protocol: &Protocol,
     is_ignored: impl Fn(&Arrow, VariableId) -> bool,
 ) -> BTreeSet<VariableId> {
