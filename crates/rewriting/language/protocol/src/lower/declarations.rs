@@ -19,7 +19,7 @@ use paramcheck_rewriting_syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use self::architecture::states;
 use self::types::{check_elements, nat, resolve, resolve_index, resolve_record};
@@ -99,8 +99,7 @@ pub(crate) fn declare(
 
 /// Whether each error so far affects only the uses of one name.
 pub(crate) fn are_usable(protocol: &Protocol, report: &[Diagnostic]) -> bool {
-    let isolated: FxHashSet<_> = protocol.names.invalid.values().map(Diagnostic::span).collect();
-    report.iter().all(|diagnostic| !diagnostic.is_error() || isolated.contains(&diagnostic.span()))
+    report.iter().all(|diagnostic| !diagnostic.is_error() || protocol.names.is_of_declaration(diagnostic))
 }
 
 struct Declarer<'a> {
