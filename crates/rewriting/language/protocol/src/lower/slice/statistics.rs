@@ -22,9 +22,10 @@ use crate::model::{Expr, Place, Protocol, Statement, VariableId};
 pub(super) struct Candidate<'a> {
     pub(super) name: &'a str,
     id: VariableId,
-    /// The position of its name in the declaration.
-    declaration: Span,
-    /// The positions of the targets of its assignments.
+    /// The name of the component type that declares it; `None` if it is shared.
+    owner: Option<&'a str>,
+    /// The positions of the targets of its assignments. The name would not do: it also selects an assignment that lowering
+    /// has reduced to its runtime error, which must stay.
     assignments: Vec<Span>,
 }
 
@@ -39,10 +40,8 @@ pub(super) fn candidates(protocol: &Protocol) -> Vec<Candidate<'_>> {
         if matches!(declared, DataType::Scalar(ty) if protocol.is_unbounded_number(ty) && !ty.is_optional)
             && !variable.indices.iter().any(is_opaque)
         {
-            found.insert(
-                id,
-                Candidate { name: &variable.name, id, declaration: variable.span, assignments: Vec::new() },
-            );
+            let owner = variable.owner.map(|ty| protocol.architecture.types[ty].name.as_str());
+            found.insert(id, Candidate { name: &variable.name, id, owner, assignments: Vec::new() });
         }
     }
 
@@ -97,8 +96,7 @@ pub(super) fn retain_with_same_tests(
     constants: &Constants,
 ) {
     // The declarations stay, so that the ids of both protocols agree.
-    let assignments = candidates.iter().flat_map(|candidate| &candidate.assignments);
-    let pruned = prune(model, &Removed(assignments.copied().collect()));
+    let pruned = without_assignments(model, candidates);
     let Some(pruned) = lower(&pruned, constants).protocol else { return candidates.clear() };
     let has_same_ids = have_same_ids(whole, &pruned);
 
@@ -137,47 +135,57 @@ pub(super) fn ideal_blocks(protocol: &Protocol) -> Vec<&[Statement]> {
 
 /// Returns `model` without the declarations and the assignments of `candidates`.
 pub(super) fn without(model: &Model, candidates: &[Candidate<'_>]) -> Model {
-    let spans =
-        candidates.iter().flat_map(|candidate| candidate.assignments.iter().chain([&candidate.declaration]));
-    prune(model, &Removed(spans.copied().collect()))
-}
-
-fn prune(model: &Model, removed: &Removed) -> Model {
-    let mut model = model.clone();
-    model.items.retain_mut(|item| {
-        match item {
-            Item::Variables(variables) => return removed.prune_declaration(variables),
-            Item::Action(action) => removed.prune_step(&mut action.behavior),
-            Item::Component(component) => component.items.retain_mut(|part| removed.prune_part(part)),
-            _ => {}
+    let mut model = without_assignments(model, candidates);
+    model.items.retain_mut(|item| match item {
+        Item::Variables(variables) => prune_declaration(variables, None, candidates),
+        Item::Component(component) => {
+            let owner = Some(component.name.text.as_str());
+            component.items.retain_mut(|part| match part {
+                ComponentItem::Variables(variables) => prune_declaration(variables, owner, candidates),
+                _ => true,
+            });
+            true
         }
-        true
+        _ => true,
     });
     model
 }
 
-/// The positions of the declarations and the assignments to remove. A function that returns a Boolean reports whether
-/// its argument remains.
+/// Removes the `candidates` from a declaration in the type `owner`. Returns whether any variable remains.
+fn prune_declaration(variables: &mut Variables, owner: Option<&str>, candidates: &[Candidate<'_>]) -> bool {
+    let is_candidate = |name: &str| candidates.iter().any(|it| it.owner == owner && it.name == name);
+    variables.declared.retain(|variable| !is_candidate(&variable.name.text));
+    !variables.declared.is_empty()
+}
+
+fn without_assignments(model: &Model, candidates: &[Candidate<'_>]) -> Model {
+    let assignments = candidates.iter().flat_map(|candidate| &candidate.assignments);
+    let removed = Removed(assignments.copied().collect());
+
+    let mut model = model.clone();
+    for item in &mut model.items {
+        match item {
+            Item::Action(action) => removed.prune_step(&mut action.behavior),
+            Item::Component(component) => {
+                for part in &mut component.items {
+                    if let ComponentItem::Transition(transition) = part {
+                        removed.prune_step(&mut transition.behavior);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    model
+}
+
+/// The positions of the assignments to remove. A function that returns a Boolean reports whether its argument remains.
 struct Removed(BTreeSet<Span>);
 
 impl Removed {
     fn is_within(&self, outer: Span) -> bool {
         let next = self.0.range(Span::new(outer.start, outer.start)..).next();
         next.is_some_and(|span| span.end <= outer.end)
-    }
-
-    fn prune_part(&self, part: &mut ComponentItem) -> bool {
-        match part {
-            ComponentItem::Variables(variables) => return self.prune_declaration(variables),
-            ComponentItem::Transition(transition) => self.prune_step(&mut transition.behavior),
-            _ => {}
-        }
-        true
-    }
-
-    fn prune_declaration(&self, variables: &mut Variables) -> bool {
-        variables.declared.retain(|variable| !self.0.contains(&variable.name.span));
-        !variables.declared.is_empty()
     }
 
     fn prune_step(&self, behavior: &mut Behavior) {
