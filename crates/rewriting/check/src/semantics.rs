@@ -19,6 +19,7 @@ use paramcheck_interface::{
     Bug, Change, CheckResult, Contents, Decided, Detail, Enabled, End, Event, FalseConjunct, Form, Halt,
     Participant, Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace, Truth, Value, Variable,
 };
+use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State};
 use paramcheck_rewriting_protocol::model::{
@@ -52,8 +53,8 @@ use crate::pictures::{self, Pointer};
 /// The maximum number of initial values that are offered for one variable.
 const MAX_OFFERED: usize = 1_000;
 
-/// A state. It is compared up to a renaming of opaque and ordered values, and without the variables that no step
-/// observes, so that a cycle can close. [`judge`] also compares those that the property observes.
+/// A state. It is compared up to a renaming of opaque and ordered values, and without the variables and the times that no
+/// step observes, so that a cycle can close. [`judge`] also compares those that the property observes.
 #[derive(Clone, Debug)]
 pub(crate) struct Concrete {
     pub(crate) values: State,
@@ -80,7 +81,7 @@ pub(crate) struct Reference<'a> {
     instance: &'a Instance<'a>,
     interpreter: Interpreter<'a>,
     entries: Vec<Entry>,
-    unobserved: Vec<VariableId>,
+    abstraction: Abstraction,
     /// The source positions of the interactions. They are used if the transitions have no guards or assignments.
     rules: Option<WrittenRules>,
     /// The reason why the last counterexample was not replayed on the text.
@@ -95,7 +96,10 @@ impl<'a> Reference<'a> {
             model,
             instance: interpreter.instance,
             entries: interpreter.instance.entries(),
-            unobserved: model.protocol.unobserved([]),
+            abstraction: Abstraction {
+                clocks: model.protocol.clocks(Vec::new()),
+                unobserved: model.protocol.unobserved([]),
+            },
             interpreter: interpreter.with_numbers(),
             rules: None,
             incomplete_replay: None,
@@ -221,7 +225,7 @@ impl<'a> Reference<'a> {
     }
 
     pub(crate) fn concrete(&self, values: State) -> Concrete {
-        Concrete { canonical: self.interpreter.observation(&values, &self.unobserved), values }
+        Concrete { canonical: self.abstraction.key(&self.interpreter, &values), values }
     }
 
     pub(crate) fn steps(&self, state: &State) -> Result<Vec<Step>, Halt> {

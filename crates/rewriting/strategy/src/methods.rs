@@ -16,6 +16,7 @@ use Start::{Each, Joint};
 
 mod bounds;
 pub mod clauses;
+mod clocks;
 mod equations;
 mod generalized;
 mod lemmas;
@@ -30,7 +31,7 @@ mod z3;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 16] = [
+pub(crate) const TABLE: [Row; 17] = [
     Row { name: "search",         share: Some(3),  role: Search,     properties: All,      start: Joint(search::start) },
     Row { name: "bounds",         share: Some(15), role: Search,     properties: All,      start: Each(bounds::start) },
     Row { name: "mona",           share: None,     role: SetProver,  properties: Safety,   start: Each(mona::start) },
@@ -45,6 +46,7 @@ pub(crate) const TABLE: [Row; 16] = [
     Row { name: "z3",             share: None,     role: Solver,     properties: All,      start: Joint(z3::as_written) },
     Row { name: "z3",             share: Some(20), role: Solver,     properties: All,      start: Joint(z3::inferring) },
     Row { name: "lemmas",         share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
+    Row { name: "clocks",         share: Some(8),  role: Search,     properties: Liveness, start: Each(clocks::start) },
     Row { name: "generalized",    share: None,     role: Prover,     properties: All,      start: Joint(generalized::start) },
     Row { name: "probe",          share: Some(5),  role: Search,     properties: All,      start: Each(probe::start) },
 ];

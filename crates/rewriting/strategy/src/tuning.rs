@@ -68,6 +68,16 @@ pub(crate) mod bounds {
     pub(crate) const VALUES_PER_UNIT: usize = 100;
 }
 
+/// The search for lassos that repeat at later times.
+pub(crate) mod clocks {
+    /// The first round with that search. Most proofs come before.
+    pub(crate) const FIRST_ROUND: usize = 1;
+    /// Before the last round, it uses one of this many parts of a turn. A long timeout needs the rest.
+    pub(crate) const EARLY_PARTS: usize = 3;
+    /// The number of sizes that it tries after the least.
+    pub(crate) const FURTHER_SIZES: usize = 4;
+}
+
 /// The words of `--invariants`.
 pub const INVARIANTS: &[Choice] = &[
     Choice { name: "trap", help: "At least one of a set of local states is occupied" },

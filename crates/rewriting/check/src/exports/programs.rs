@@ -262,7 +262,8 @@ fn with_automaton(
         formulas.push(formula);
     }
 
-    let all = Obligation { component: None, demand: Demand::Formula(Formula::And(formulas)) };
+    let conditions = Goal::Temporal(temporal.clone()).ideal_conditions().into_iter().cloned().collect();
+    let all = Obligation { component: None, demand: Demand::Formula(Formula::And(formulas)), conditions };
     let tasks = [Task::Temporal(all, model.subject().assumption(temporal))].into_iter().collect();
     let ground = &Ground::new(instance, tasks, budget).map_err(not_built)?;
     let request = Request {

@@ -197,7 +197,7 @@ pub(crate) fn final_suggestions(
 
     let mut resource = None;
     for obligation in instance.local_obligations(local) {
-        let Obligation { component: Some(id), demand: Demand::Possible(goal) } = obligation else {
+        let Obligation { component: Some(id), demand: Demand::Possible(goal), .. } = obligation else {
             unreachable!("each component has a target")
         };
         if !ids.contains(&id) || goal.slots.iter().any(|slot| ends[0][*slot] != ends[1][*slot]) {
@@ -343,7 +343,7 @@ fn starts_waiting(model: &RewritingModel, watched: &Watched, is_idle: &Expr, bud
         let Ok(steps) = interpreter.steps(&state, &interpreter.known(&state)) else { continue };
 
         for obligation in instance.local_obligations(&local) {
-            let Obligation { component: Some(id), demand: Demand::Possible(goal) } = obligation else {
+            let Obligation { component: Some(id), demand: Demand::Possible(goal), .. } = obligation else {
                 unreachable!("each component has a target")
             };
             let holds =

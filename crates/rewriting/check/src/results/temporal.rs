@@ -3,7 +3,9 @@
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, CheckResult, End, Property, Trace};
+use paramcheck_rewriting_protocol::clocks::is_present;
 use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Assumption;
@@ -61,6 +63,7 @@ pub(crate) fn refuted(
         }
     }
     remarks.extend(fault_remark(&interpreter, temporal, &lasso));
+    remarks.extend(clock_remarks(instance, temporal, &lasso));
     remarks.extend(unobserved_remark(instance, temporal, &lasso));
 
     let mut reference = Reference::new(model, interpreter);
@@ -95,6 +98,45 @@ pub(crate) struct Refuted {
     pub(crate) result: CheckResult,
     /// Whether a remark traces the counterexample to `unfair`, or to a missing `each`.
     pub(crate) blames_declaration: bool,
+}
+
+/// Names the clocks that a cycle advances, and the instants that it leaves behind.
+fn clock_remarks(instance: &Instance<'_>, temporal: &Temporal, lasso: &Lasso) -> Vec<String> {
+    let protocol = instance.protocol;
+    let Some(first) = lasso.loop_from.and_then(|from| lasso.run.states().nth(from)) else {
+        return Vec::new();
+    };
+    let goal = Goal::Temporal(temporal.clone());
+    let unobserved = protocol.unobserved(goal.conditions());
+    let name = |variable: VariableId| format!("`{}`", protocol.variables[variable].name);
+    let advance = |slot| lasso.run.last()[slot] - first[slot];
+
+    let mut remarks = Vec::new();
+    for clock in protocol.clocks(goal.ideal_conditions()) {
+        let period = advance(instance.slot(clock.now, None, &[]).expect("a clock is shared"));
+        if period == 0 || unobserved.contains(&clock.now) {
+            continue;
+        }
+
+        let mut behind = Vec::new();
+        for (id, slot) in instance.slots.enumerate() {
+            if clock.times.contains(&slot.variable)
+                && !unobserved.contains(&slot.variable)
+                && advance(id) != period
+                && is_present(instance, id, first)
+            {
+                behind.push(name(slot.variable));
+            }
+        }
+        let now = name(clock.now);
+        let mut remark = format!("the cycle repeats at later times: each round advances {now} by {period}");
+        if !behind.is_empty() {
+            let behind = words::listed(&behind.into_iter().unique().collect_vec());
+            remark += &format!("; the time in {behind} is so long ago that its age no longer matters");
+        }
+        remarks.push(remark);
+    }
+    remarks
 }
 
 /// Names the variables that a cycle need not restore, and does not.

@@ -1,5 +1,6 @@
 //! The result for an undecided property: how far the search came, and what has stopped each prover.
 
+mod clocks;
 pub(crate) mod interim;
 mod other_numbers;
 
@@ -209,6 +210,8 @@ pub(crate) fn result(
     if model.protocol.has_value_sorts() && (largest.is_some() || !explored.is_empty()) {
         result.remarks.extend(idle_actions(model, &problem.seen.borrow(), task.explored.up_to_size, largest));
     }
+
+    result.remarks.extend(clocks::remark(model, task));
 
     let obstacles = telling_obstacles(model, problem, task);
     if let ([Obstacle::Smt(_)], Some(view)) = (&obstacles[..], problem.translated()) {

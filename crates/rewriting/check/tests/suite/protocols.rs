@@ -3,6 +3,7 @@
 mod bounds;
 mod caps;
 mod clauses;
+mod clocks;
 mod counters;
 mod decidable;
 mod diagnosis;

@@ -13,6 +13,7 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{
     Action, Expanded, FaultId, Halt, Hints, Packed, State as _, TransitionSystem,
 };
+use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr};
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Step};
@@ -33,6 +34,8 @@ type OnTarget<'f> = &'f mut dyn FnMut(Action, &Step, Option<Packed>) -> ControlF
 pub struct Interpreted {
     /// The initial states.
     pub initial: Vec<Packed>,
+    /// The differences between states that a search ignores. By default, there are none.
+    pub abstraction: Abstraction,
     was_enabled: IndexVec<ActionId, AtomicBool>,
 }
 
@@ -82,6 +85,7 @@ impl Interpreted {
             Ok(()) if initial.len() > max_states => Err(NoSystem::StateLimit),
             Ok(()) => Ok(Interpreted {
                 initial,
+                abstraction: Abstraction::default(),
                 was_enabled: instance.protocol.actions.iter().map(|_| false.into()).collect(),
             }),
         }
@@ -171,6 +175,17 @@ impl Runs<'_> {
         Some(ended)
     }
 
+    /// Packs the state that stands for the `target` of a step. Its unobserved variables keep their values.
+    fn representative(&self, interpreter: &Interpreter<'_>, from: &Packed, target: &State) -> Packed {
+        let abstraction = &self.system.abstraction;
+        if abstraction.clocks.is_empty() && abstraction.unobserved.is_empty() {
+            return pack(interpreter, target);
+        }
+        let normal = abstraction.normalized(self.instance, target.clone());
+        let source = unpack(interpreter, from);
+        pack(interpreter, &self.instance.with_values_of(normal, &abstraction.unobserved, &source))
+    }
+
     /// Calls `each` with the action and each copy of the target of every step.
     fn expand(&self, from: &Packed, each: OnTarget<'_>) -> Expanded {
         let interpreter = &self.interpreter();
@@ -189,7 +204,8 @@ impl Runs<'_> {
             if let Some(id) = step.origin.action() {
                 self.system.was_enabled[id].store(true, Ordering::Relaxed);
             }
-            let target = step.target.as_ref().ok().map(|target| pack(interpreter, target));
+            let target =
+                step.target.as_ref().ok().map(|target| self.representative(interpreter, from, target));
             if target.is_none() {
                 halt.get_or_insert(Halt::Fault(Some(action), FaultId(0)));
             }

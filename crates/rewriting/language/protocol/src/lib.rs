@@ -7,6 +7,7 @@
 //!
 //! The language is described in `docs/reference/variables.md`.
 
+pub mod clocks;
 pub mod codes;
 pub mod condition;
 pub mod goal;

@@ -389,6 +389,7 @@ impl Watched {
             locals: vec![self.component.clone()],
             from: Some(truth(true)),
             to: any([not(is_there), self.may_stop.clone()]),
+            ideal: Vec::new(),
             is_possibility: true,
             span: None,
         }))

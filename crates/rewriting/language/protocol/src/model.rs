@@ -320,6 +320,8 @@ pub struct Response {
     pub from: Option<Expr>,
     /// The condition with which it ends. A fault counts as false.
     pub to: Expr,
+    /// Both sides before their numbers were encoded, if the protocol has value sorts.
+    pub ideal: Vec<Expr>,
     /// Whether it suffices that some run ends the wait, as for `possible`. Then `from` is true.
     pub is_possibility: bool,
     /// The position in the model, if it is declared there.

@@ -102,6 +102,25 @@ impl Goal {
             Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) => Vec::new(),
         }
     }
+
+    /// Like [`Goal::conditions`], but before their numbers were encoded, where that form is known.
+    pub fn ideal_conditions(&self) -> Vec<&Expr> {
+        match self {
+            Goal::Temporal(Temporal::Response(response)) => response.ideal_sides(),
+            _ => self.conditions(),
+        }
+    }
+}
+
+impl Response {
+    /// Returns both sides, before their numbers were encoded.
+    pub(crate) fn ideal_sides(&self) -> Vec<&Expr> {
+        if self.ideal.is_empty() {
+            self.from.iter().chain([&self.to]).collect()
+        } else {
+            self.ideal.iter().collect()
+        }
+    }
 }
 
 impl Violation {

@@ -131,6 +131,9 @@ pub struct Obligation {
     pub component: Option<ComponentId>,
     /// The requirement.
     pub demand: Demand,
+    /// For a formula, the conditions on variables other than `state` that it consists of. They are ideal where that form
+    /// is known, and decide which [clocks](Protocol::clocks) a cycle may advance.
+    pub conditions: Vec<Expr>,
 }
 
 /// A requirement on the runs of an instance.
@@ -292,7 +295,7 @@ impl Instance<'_> {
     /// Returns the obligations that a liveness property consists of.
     pub fn obligations(&self, live: &Liveness) -> Vec<Obligation> {
         let is_in = |component, places| Formula::Atom(Atom::Condition(self.is_in(component, places)));
-        let whole = |demand| vec![Obligation { component: None, demand }];
+        let whole = |demand| vec![Obligation { component: None, demand, conditions: Vec::new() }];
         let each = |places: &Places, demand: &dyn Fn(Option<ComponentId>) -> Demand| {
             let concerned = self
                 .net
@@ -300,7 +303,11 @@ impl Instance<'_> {
                 .indices()
                 .filter(|component| places.iter().any(|(ty, _)| *ty == self.type_of(*component)));
             concerned
-                .map(|component| Obligation { component: Some(component), demand: demand(Some(component)) })
+                .map(|component| Obligation {
+                    component: Some(component),
+                    demand: demand(Some(component)),
+                    conditions: Vec::new(),
+                })
                 .collect()
         };
 
@@ -341,6 +348,7 @@ impl Instance<'_> {
             let first = response.locals.first().filter(|local| self.protocol.is_actor(&local.ty));
             Obligation {
                 component: first.and_then(|_| component(values[0])),
+                conditions: response.ideal_sides().into_iter().cloned().collect(),
                 demand: match &response.from {
                     _ if response.is_possibility => {
                         // A state in which the goal has a fault does not reach it.
@@ -376,7 +384,7 @@ impl Instance<'_> {
                 // An array may have no elements in this instance. Then the component never changes.
                 let slots = by_holder.remove(&component(holder)).unwrap_or_default();
                 let demand = Demand::Possible(Target { condition, slots });
-                obligations.push(Obligation { component: component(holder), demand });
+                obligations.push(Obligation { component: component(holder), demand, conditions: Vec::new() });
             }
         }
 
@@ -413,7 +421,8 @@ impl Instance<'_> {
         };
         let formula =
             ltl.formula.try_map(&mut |atom| resolve(atom).map(Formula::Atom), &mut |atom| resolve(atom))?;
-        Ok(Obligation { component: None, demand: Demand::Formula(formula) })
+        let conditions = ltl.conditions().into_iter().cloned().collect();
+        Ok(Obligation { component: None, demand: Demand::Formula(formula), conditions })
     }
 }
 

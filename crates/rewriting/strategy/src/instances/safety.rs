@@ -338,8 +338,8 @@ pub fn lift(
         let Some(action) = action else { continue };
         let command = system.label(interpreter, source, *action)?;
         let next = system.state(interpreter, next);
-        let wanted = interpreter.canonical(&next);
-        let is_next = |target: &State| interpreter.canonical(target) == wanted;
+        let wanted = system.key(interpreter, &next);
+        let is_next = |target: &State| system.key(interpreter, target) == wanted;
         let mut steps = interpreter.steps_toward(&state, &interpreter.known(&state), &next)?.into_iter();
         let is_alike = |step: &Step| {
             step.origin == command.origin && step.components(interpreter.instance) == command.arguments

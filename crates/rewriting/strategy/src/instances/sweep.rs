@@ -1,5 +1,6 @@
 //! Searches instances in order of size. One pass serves several properties, and ends when all are decided.
 
+pub(crate) mod clocks;
 mod unobserved;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +20,7 @@ use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_text::source::Span;
 
+use self::clocks::ClockSearch;
 use self::unobserved::Frozen;
 use super::encoded::{reduction, search_limits, withdraw};
 use super::system::Searchable;
@@ -44,6 +46,9 @@ const TRANSITIONS_PER_STATE: usize = 8;
 
 /// The default state limit for a temporal property, whose search needs more time and memory per state.
 const MAX_TEMPORAL_STATES: usize = 5_000_000;
+
+/// The default state limit for a search without a bound on time, which need not end.
+const MAX_CLOCK_STATES: usize = 20_000;
 
 /// The result for all sizes of a property that refers to particular components.
 pub(crate) fn only_on_instances() -> Unknown {
@@ -371,6 +376,12 @@ impl Sweep<'_> {
 
         let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_TEMPORAL_STATES));
         let limits = &Limits { max_states, job: None, ..*limits };
+
+        // With a huge bound, the search of all times takes far longer.
+        if self.is_selected && encoded.is_interned() {
+            self.check_with_clocks(net, queries, limits)?;
+        }
+
         let mut temporal = Vec::new();
         for query in
             queries.iter_mut().filter(|query| query.is_open() && matches!(query.goal, Goal::Temporal(_)))
@@ -389,6 +400,9 @@ impl Sweep<'_> {
             }
         }
         let reachable = self.check_temporal(encoded, searched.as_ref(), temporal, limits, totals)?;
+        if self.is_selected && !encoded.is_interned() {
+            self.check_with_clocks(net, queries, limits)?;
+        }
 
         // For all sizes, the states measure the cost of the instance. Counting them must not delay a counterexample.
         if searched.is_none() && !self.is_selected && queries.iter().any(|query| query.result.is_none()) {
@@ -406,6 +420,32 @@ impl Sweep<'_> {
             self.subject.announce_violation(query.property, limits.budget);
         }
         Ok(None)
+    }
+
+    /// Searches a selected instance for lassos that repeat at later times. For all sizes, that is a method of its own.
+    fn check_with_clocks(
+        &self,
+        net: &Net,
+        queries: &mut [Query<'_>],
+        limits: &Limits<'_>,
+    ) -> Result<(), Invalid> {
+        let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_CLOCK_STATES));
+        for query in queries {
+            let has_stopped = query.gap.as_ref().is_some_and(|gap| gap.why.reason != Reason::StateLimit);
+            if query.result.is_some() || has_stopped {
+                continue;
+            }
+
+            let Some(search) = ClockSearch::new(self.subject, query.goal) else { continue };
+            match search.run(net.tree(), &Limits { max_states, ..*limits })? {
+                Ok(Status::Proved(()) | Status::Unknown(_)) => {}
+                decided => {
+                    query.gap = None;
+                    query.record(decided);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Checks the open safety properties in one search, if there are any.

@@ -32,6 +32,11 @@ pub trait Searchable {
     /// Returns a state of the reference semantics for one of the search.
     fn state(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> State;
 
+    /// Returns a key that is the same for the states of the reference semantics that the search identifies.
+    fn key(&self, interpreter: &Interpreter<'_>, state: &State) -> State {
+        interpreter.canonical(state)
+    }
+
     /// Identifies a step from `source`.
     ///
     /// # Errors
@@ -137,6 +142,10 @@ impl Searchable for Interpreted {
 
     fn state(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> State {
         interpreted::unpack(interpreter, packed)
+    }
+
+    fn key(&self, interpreter: &Interpreter<'_>, state: &State) -> State {
+        self.abstraction.key(interpreter, state)
     }
 
     fn label(&self, interpreter: &Interpreter<'_>, source: &Packed, action: Action) -> Result<Label, Stop> {

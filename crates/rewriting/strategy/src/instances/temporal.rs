@@ -9,6 +9,7 @@ use paramcheck_base::limits::Stop;
 use paramcheck_explicit::result::{Limits, Order, SearchResult};
 use paramcheck_interface::{Bug, Reason, Truth, Unknown};
 use paramcheck_reference::alphabet::{Alphabet, letter};
+use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::Expr;
@@ -141,7 +142,7 @@ fn check_obligation(
         }
     };
     let second =
-        search_obligation(instance, system, &Obligation { demand, ..*obligation }, assumption, limits);
+        search_obligation(instance, system, &Obligation { demand, ..obligation.clone() }, assumption, limits);
     Checked { states: first.states + second.states, ..second }
 }
 
@@ -208,7 +209,7 @@ pub(crate) fn recheck(
 }
 
 /// Evaluates an obligation on a run. A cycle must return to a state that is equivalent to its first, apart from
-/// the variables that no step observes. The result is undecided if it depends on steps that the bounds may hide.
+/// the variables that no step observes, and the time on a clock. The result is undecided if it depends on steps that the bounds may hide.
 ///
 /// # Errors
 /// The interpreter's budget is exhausted.
@@ -224,7 +225,7 @@ pub fn judge(
         Demand::Formula(formula) => numbered_atoms(formula),
         Demand::Possible(goal) => return judge_possible(interpreter, run.last(), goal),
     };
-    if !is_closed(interpreter, lasso, &atoms) {
+    if !is_closed(interpreter, lasso, obligation, &atoms) {
         return Ok(Truth::NotViolated("the cycle does not return to the state in which it began".to_owned()));
     }
 
@@ -282,15 +283,18 @@ pub fn judge(
     })
 }
 
-/// Whether the cycle of a lasso, if it has one, restores all variables that can affect the steps or the `atoms`.
-fn is_closed(interpreter: &Interpreter<'_>, Lasso { run, loop_from }: &Lasso, atoms: &[Atom]) -> bool {
+/// Whether the cycle of a lasso, if it has one, restores all that can affect the steps or the `atoms` of an obligation.
+fn is_closed(interpreter: &Interpreter<'_>, lasso: &Lasso, obligation: &Obligation, atoms: &[Atom]) -> bool {
+    let Lasso { run, loop_from } = lasso;
     let Some(first) = loop_from.and_then(|from| run.states().nth(from)) else { return true };
     let conditions = atoms.iter().filter_map(|atom| match atom {
         Atom::Condition(condition) => Some(condition),
         Atom::State(..) | Atom::Step(..) | Atom::Target(_) => None,
     });
     let unobserved = interpreter.instance.protocol.unobserved(conditions);
-    interpreter.observation(first, &unobserved) == interpreter.observation(run.last(), &unobserved)
+    let clocks = interpreter.instance.protocol.clocks(obligation.conditions.iter().collect());
+    let abstraction = Abstraction { clocks, unobserved };
+    abstraction.key(interpreter, first) == abstraction.key(interpreter, run.last())
 }
 
 fn undecided() -> Truth {
@@ -389,7 +393,7 @@ pub fn prospects(
 
     let mut prospects = Prospects::default();
     for obligation in obligations {
-        let Obligation { component: Some(component), demand: Demand::Possible(goal) } = obligation else {
+        let Obligation { component: Some(component), demand: Demand::Possible(goal), .. } = obligation else {
             unreachable!("each component has a target")
         };
         let change = Target { condition: truth(false), slots: goal.slots.clone() };

@@ -17,7 +17,7 @@ use crate::tuning::rounds::{GENERALIZED_LAG, GENERALIZED_ROUND};
 use crate::views::{GeneralizedView, Problem};
 
 /// The methods that run on a generalized model. A counterexample ends the work of its provers.
-const METHODS: [&str; 7] = ["search", "clauses", "ranking", "equations", "relaxed", "lemmas", "z3"];
+const METHODS: [&str; 8] = ["search", "clocks", "clauses", "ranking", "equations", "relaxed", "lemmas", "z3"];
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let mut runs = BTreeMap::new();

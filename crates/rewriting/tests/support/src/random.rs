@@ -31,6 +31,7 @@ pub mod quantified_interaction;
 pub mod queues;
 pub mod ranges;
 pub mod structure;
+pub mod timers;
 pub mod tokens;
 pub mod unbounded;
 

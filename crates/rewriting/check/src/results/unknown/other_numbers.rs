@@ -17,7 +17,7 @@ use paramcheck_text::source::SourceFile;
 use crate::model::{RewritingModel, words};
 
 /// The methods that confirm a counterexample with other constants.
-const SEARCHES: [&str; 1] = ["search"];
+const SEARCHES: [&str; 2] = ["search", "clocks"];
 
 /// Adds the advice about the [numbers that violate](Task::violating_numbers) a task, if there are any.
 pub(super) fn add(

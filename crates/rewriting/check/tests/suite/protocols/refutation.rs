@@ -2,6 +2,7 @@
 //!
 //! Each test fills in a [`Row`] with its models, its prover, its oracles and the minimum number of uses of each rule.
 
+mod clocks;
 mod constants;
 mod harness;
 mod models;

@@ -104,6 +104,9 @@ pub(super) fn safety(protocol: &Protocol, property: &mut Safety) -> Lowering<()>
 /// Encodes both sides of a liveness property.
 pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering<()> {
     for side in response.from.iter_mut().chain([&mut response.to]) {
+        if protocol.has_value_sorts() {
+            response.ideal.push(side.clone());
+        }
         *side = condition(protocol, side, &response.locals)?;
     }
     Ok(())

@@ -120,6 +120,30 @@ pub fn is(condition: &Expr, value: bool) -> bool {
     matches!(condition.kind, ExprKind::Constant(literal) if literal == i64::from(value))
 }
 
+/// Returns the value of a condition, if its constants determine it. It may have a fault instead.
+pub(crate) fn constant_truth(condition: &Expr) -> Option<bool> {
+    match &condition.kind {
+        ExprKind::Constant(value) => Some(*value != 0),
+        ExprKind::Not(operand) => Some(!constant_truth(operand)?),
+        ExprKind::Compare(comparison, operands) => match [&operands[0].kind, &operands[1].kind] {
+            [ExprKind::Constant(left), ExprKind::Constant(right)] => {
+                Some(comparison.holds(left.abs_diff(i64::MIN), right.abs_diff(i64::MIN)))
+            }
+            _ => None,
+        },
+        ExprKind::And(operands) | ExprKind::Or(operands) => {
+            let decisive = matches!(condition.kind, ExprKind::Or(_));
+            let values = operands.iter().map(constant_truth).collect::<Vec<_>>();
+            if values.contains(&Some(decisive)) {
+                Some(decisive)
+            } else {
+                (!values.contains(&None)).then_some(!decisive)
+            }
+        }
+        _ => None,
+    }
+}
+
 /// Returns the value of a local name.
 pub fn value(name: &Local) -> Expr {
     Expr::local(name, Span::default())

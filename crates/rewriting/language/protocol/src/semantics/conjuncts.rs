@@ -9,6 +9,7 @@ use paramcheck_text::source::Span;
 use super::evaluate::Evaluator;
 use super::{Halt, Interpreter, faulty};
 use crate::instance::State;
+use crate::model::build::constant_truth;
 use crate::model::{Action, Expr, ExprKind, Quantifier};
 
 /// A conjunct of a condition, with the position of its text.
@@ -37,30 +38,6 @@ pub(super) fn without_constants(condition: &Expr) -> &Expr {
         _ => None,
     };
     remaining.map_or(condition, without_constants)
-}
-
-/// Returns the value of a condition, if its constants determine it.
-fn constant_truth(condition: &Expr) -> Option<bool> {
-    match &condition.kind {
-        ExprKind::Constant(value) => Some(*value != 0),
-        ExprKind::Not(operand) => Some(!constant_truth(operand)?),
-        ExprKind::Compare(comparison, operands) => match [&operands[0].kind, &operands[1].kind] {
-            [ExprKind::Constant(left), ExprKind::Constant(right)] => {
-                Some(comparison.holds(left.abs_diff(i64::MIN), right.abs_diff(i64::MIN)))
-            }
-            _ => None,
-        },
-        ExprKind::And(operands) | ExprKind::Or(operands) => {
-            let decisive = matches!(condition.kind, ExprKind::Or(_));
-            let values = operands.iter().map(constant_truth).collect_vec();
-            if values.contains(&Some(decisive)) {
-                Some(decisive)
-            } else {
-                (!values.contains(&None)).then_some(!decisive)
-            }
-        }
-        _ => None,
-    }
 }
 
 impl Action {

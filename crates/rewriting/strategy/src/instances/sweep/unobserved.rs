@@ -157,42 +157,43 @@ impl<'a> Frozen<'a> {
             Err(bug) => return Ok(Err(bug)),
         };
         let interpreter = Interpreter::new(&whole, &limits.budget.for_evidence());
-        Ok(Ok(match self.extended(&interpreter, &found, &obligations, assumption) {
+        Ok(Ok(match extended(&interpreter, &self.unobserved, &found, &obligations, assumption) {
             Ok(Some(extended)) => Status::Violated(Violated::new(&whole, Run::Lasso(extended))),
             Ok(None) => Status::Proved(()),
             Err(stop) => Status::Unknown(stop.into()),
         }))
     }
+}
 
-    /// Takes the steps of a counterexample in the whole model, and rechecks it. Returns `None` if the bounds are too small.
-    fn extended(
-        &self,
-        interpreter: &Interpreter<'_>,
-        found: &Refutation,
-        obligations: &[Obligation],
-        assumption: &Assumption,
-    ) -> Result<Option<Refutation>, Stop> {
-        let frozen = &found.lasso.run;
-        let mut run = Counterexample { initial: frozen.initial.clone(), steps: Vec::new() };
-        for (wanted, target) in frozen.steps.iter().zip_eq(frozen.states().skip(1)) {
-            let is_wanted = |step: &Step| {
-                let freeze = |state| interpreter.instance.with_values_of(state, &self.unobserved, target);
-                Step { target: step.target.clone().map(freeze), ..step.clone() } == *wanted
-            };
-            let steps =
-                interpreter.steps_toward(run.last(), &chosen_values(interpreter, wanted, target), target)?;
-            let Some(step) = steps.into_iter().find(is_wanted) else { return Ok(None) };
-            run.steps.push(step);
-        }
-
-        let lasso = Lasso { run, ..found.lasso };
-        for obligation in obligations.iter().filter(|obligation| obligation.component == found.component) {
-            if judge(interpreter, &lasso, obligation, assumption)? == Truth::Violated {
-                return Ok(Some(Refutation { lasso, ..*found }));
-            }
-        }
-        Ok(None)
+/// Takes the steps of a counterexample in an instance that also assigns the `unobserved` variables, and rechecks it.
+/// Returns `None` if the bounds are too small.
+pub(super) fn extended(
+    interpreter: &Interpreter<'_>,
+    unobserved: &[VariableId],
+    found: &Refutation,
+    obligations: &[Obligation],
+    assumption: &Assumption,
+) -> Result<Option<Refutation>, Stop> {
+    let frozen = &found.lasso.run;
+    let mut run = Counterexample { initial: frozen.initial.clone(), steps: Vec::new() };
+    for (wanted, target) in frozen.steps.iter().zip_eq(frozen.states().skip(1)) {
+        let is_wanted = |step: &Step| {
+            let freeze = |state| interpreter.instance.with_values_of(state, unobserved, target);
+            Step { target: step.target.clone().map(freeze), ..step.clone() } == *wanted
+        };
+        let steps =
+            interpreter.steps_toward(run.last(), &chosen_values(interpreter, wanted, target), target)?;
+        let Some(step) = steps.into_iter().find(is_wanted) else { return Ok(None) };
+        run.steps.push(step);
     }
+
+    let lasso = Lasso { run, ..found.lasso };
+    for obligation in obligations.iter().filter(|obligation| obligation.component == found.component) {
+        if judge(interpreter, &lasso, obligation, assumption)? == Truth::Violated {
+            return Ok(Some(Refutation { lasso, ..*found }));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the opaque and ordered values in the arguments of a step, and in its `target`.

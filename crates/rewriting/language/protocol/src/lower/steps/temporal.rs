@@ -219,7 +219,7 @@ pub(crate) fn ideal_response(
 
     let name = definition.name.text.clone();
     let text = print::response(definition);
-    Ok((Response { name, text, locals, from, to, is_possibility, span: None }, scope.warnings))
+    Ok((Response { name, text, locals, from, to, ideal: Vec::new(), is_possibility, span: None }, scope.warnings))
 }
 
 /// Rejects a side of a liveness property that joins states with `|`.
