@@ -33,7 +33,8 @@ use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_strategy::instances::bounds::is_doubtful;
 use paramcheck_rewriting_strategy::instances::numbers::realize;
 use paramcheck_rewriting_strategy::instances::safety::{Counterexample, Violation, violates};
-use paramcheck_rewriting_strategy::instances::temporal::{Lasso, Prospects, judge, prospects};
+use paramcheck_rewriting_strategy::instances::stuck::{Prospects, StuckTest};
+use paramcheck_rewriting_strategy::instances::temporal::{Lasso, judge};
 use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::expansion::Expansion;
@@ -277,6 +278,12 @@ impl<'a> Reference<'a> {
         run: &Run<Concrete, Step>,
         witness: Option<&str>,
     ) -> Result<Truth, Halt> {
+        if let (Temporal::LocalDeadlock(local), None) = (temporal, witness) {
+            let last = run.steps.iter().rev().find_map(|step| step.target.as_ref().ok());
+            let last = last.unwrap_or(&run.initial.values);
+            return Ok(StuckTest::new(self.instance, local).judge(&self.interpreter, last, None)?);
+        }
+
         let obligations = obligations(self.instance, temporal)
             .map_err(|invalid| Halt::Rejected(self.model.failure(invalid).to_string()))?
             .map_err(|reason| Halt::Rejected(reason.to_string()))?;
@@ -700,7 +707,8 @@ impl Semantics for Reference<'_> {
         let is_relevant = match id.map(|id| &self.model.goals[id.index()]) {
             Some(Goal::Safety(violation)) => violation.condition().is_some_and(Expr::reads_guards),
             Some(Goal::Temporal(Temporal::LocalDeadlock(local))) => {
-                let Prospects { stuck, moving } = prospects(&self.interpreter, local, &last.values).ok()?;
+                let Prospects { stuck, moving } =
+                    StuckTest::new(self.instance, local).prospects(&self.interpreter, &last.values).ok()?;
                 return (!stuck.is_empty()).then(|| self.explainer(&last.values).stuck(&stuck, &moving));
             }
             Some(Goal::Temporal(_)) | None => true,
@@ -722,7 +730,8 @@ impl Semantics for Reference<'_> {
             (Condition::Label, _) => self.label(&from.values, step).contains(condition),
             (Condition::Target(test), Ok(target)) => self.interpreter.holds(test, target)? == Ok(true),
             (Condition::Stuck(local), Ok(target)) => {
-                !prospects(&self.interpreter, local, target)?.stuck.is_empty()
+                StuckTest::new(self.instance, local).judge(&self.interpreter, target, None)?
+                    == Truth::Violated
             }
             (Condition::Target(_) | Condition::Stuck(_), Err(_)) => false,
         };

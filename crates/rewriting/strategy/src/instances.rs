@@ -7,7 +7,7 @@
 //! | one instance | [`encoded`] chooses between [`safety`] and `net`; [`temporal`], [`initial`] |
 //! | the steps of one instance | a [`system`] is ground or [`interned`] |
 //! | one instance, on other engines | [`ground`], [`foreign`] |
-//! | the meaning of a counterexample | [`bounds`], [`cycle`], [`numbers`] |
+//! | the meaning of a counterexample | [`bounds`], [`cycle`], [`numbers`], [`stuck`] |
 
 pub mod bounds;
 pub mod cycle;
@@ -24,6 +24,7 @@ pub mod pinning;
 pub mod safety;
 pub mod sizes;
 pub mod starts;
+pub mod stuck;
 pub mod sweep;
 pub mod system;
 pub mod temporal;

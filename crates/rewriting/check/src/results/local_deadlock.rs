@@ -200,7 +200,7 @@ pub(crate) fn final_suggestions(
         let Obligation { component: Some(id), demand: Demand::Possible(goal), .. } = obligation else {
             unreachable!("each component has a target")
         };
-        if !ids.contains(&id) || goal.slots.iter().any(|slot| ends[0][*slot] != ends[1][*slot]) {
+        if !ids.contains(&id) || goal.slots().iter().any(|slot| ends[0][*slot] != ends[1][*slot]) {
             continue;
         }
 

@@ -78,7 +78,7 @@ fn changes<'a>(
     budget: &Budget,
 ) -> Test<'a> {
     // A packed state has only the ranks of opaque and ordered values, so those of two states cannot be compared.
-    if target.slots.iter().any(|slot| instance.slot_type(*slot).sort().is_some()) {
+    if target.slots().iter().any(|slot| instance.slot_type(*slot).sort().is_some()) {
         let budget = budget.clone();
         return Box::new(move |packed| {
             let interpreter = Interpreter::new(instance, &budget);
@@ -93,7 +93,7 @@ fn changes<'a>(
             |state: &Packed, slot: &SlotId| system.layout.value(state.words(), Idx::new(slot.index()));
         let mut is_changed = false;
         let expanded = system.successors(packed, None, &mut Default::default(), &mut |_, next| {
-            is_changed |= target.slots.iter().any(|slot| value(&next, slot) != value(packed, slot));
+            is_changed |= target.slots().iter().any(|slot| value(&next, slot) != value(packed, slot));
             if is_changed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let is_complete = matches!(expanded.halt, None | Some(Halt::Fault(..)));

@@ -18,6 +18,7 @@ mod names;
 mod obstacles;
 mod open;
 mod relevant;
+mod value_sets;
 
 use std::borrow::Cow;
 use std::cell::Cell;
@@ -33,6 +34,7 @@ use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::source::Span;
+pub use value_sets::ValueSets;
 
 use crate::instance::{Instance, InteractionId, Participant, SlotId, State, reference};
 use crate::model::{ActionId, Body, Expr, Initial, NONE, PortTransitionId, SortId, Type};

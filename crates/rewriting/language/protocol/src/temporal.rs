@@ -7,6 +7,7 @@ use std::convert::Infallible;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_rules::live::fairness::{Grouping, Subject};
 use paramcheck_rewriting_rules::live::{Fairness, Liveness, Places, Strength};
@@ -20,9 +21,9 @@ use crate::instance::{Instance, NotBuilt, Participant, SlotId, State, component,
 use crate::local_deadlock::LocalDeadlock;
 use crate::model::build::{any, constant, equal, read, truth};
 use crate::model::{
-    ActionId, Domain, Expr, Local, PortTransitionId, Protocol, Quantifier, Response, is_same,
+    ActionId, Domain, Expr, Local, PortTransitionId, Protocol, Quantifier, Response, VariableId, is_same,
 };
-use crate::semantics::{Origin, Step};
+use crate::semantics::{Interpreter, Origin, Step};
 
 /// The maximum number of obligations of one response in one instance.
 const MAX_RESPONSES: usize = 1 << 16;
@@ -57,39 +58,90 @@ pub enum Atom {
     State(Component, StateId),
     /// A selected step is enabled ([`Kind::State`]), is taken now, or was the last to be taken.
     Step(Kind, Selector),
-    /// A target with slots is reached. Only a [`Demand::Possible`] has this atom.
+    /// A target with a change is reached. Only a [`Demand::Possible`] has this atom.
     Target(Target),
 }
 
 /// The goal of a `possible` property in one instance.
 #[derive(Clone, Debug)]
 pub struct Target {
-    /// A state reaches the goal if this condition holds or has a fault.
+    /// A state reaches the goal if this condition holds. It has no fault.
     pub condition: Expr,
-    /// A state also reaches it if a step from there changes one of these slots.
+    /// A state also reaches it if a step from there makes this change.
+    pub change: Option<Change>,
+    /// The steps that may lead to the goal, and make the change.
+    pub continuation: Continuation,
+}
+
+/// A change of one component.
+#[derive(Clone, Debug)]
+pub struct Change {
+    /// The component.
+    pub component: ComponentId,
+    /// The variables that [belong](Protocol::holder) to it, and whose changes count.
+    pub variables: Vec<VariableId>,
+    /// The slots of its elements of these variables.
     pub slots: Vec<SlotId>,
+}
+
+/// The steps by which a run may continue to a [`Target`]. All steps may lead to the state from which it does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Continuation {
+    /// All steps.
+    Any,
+    /// The steps that are not declared `unfair`.
+    WithoutUnfair,
+}
+
+impl Continuation {
+    /// Whether the continuation may take the steps of an action or an interaction.
+    pub fn allows(self, instance: &Instance<'_>, origin: Origin) -> bool {
+        if self == Continuation::Any {
+            return true;
+        }
+
+        // The strength depends neither on the arguments nor on the transitions.
+        let label =
+            Label { origin, arguments: Vec::new(), participants: Vec::new(), transitions: Vec::new() };
+        action_of(&instance.protocol.fairness, instance, &label).1 != Strength::Unfair
+    }
+
+    /// Returns the [steps](Interpreter::steps) from `state` that the continuation may take.
+    ///
+    /// # Errors
+    /// There are too many steps, or the budget is exhausted.
+    pub fn steps(self, interpreter: &Interpreter<'_>, state: &State) -> Result<Vec<Step>, Stop> {
+        let mut steps = interpreter.steps(state, &interpreter.known(state))?;
+        steps.retain(|step| self.allows(interpreter.instance, step.origin));
+        Ok(steps)
+    }
 }
 
 impl From<Expr> for Target {
     fn from(condition: Expr) -> Self {
-        Target { condition, slots: Vec::new() }
+        Target { condition, change: None, continuation: Continuation::Any }
     }
 }
 
 impl Target {
     /// Returns the atom that is true in the states that reach the goal.
     pub fn atom(&self) -> Atom {
-        if self.slots.is_empty() {
-            Atom::Condition(self.condition.clone())
-        } else {
+        if self.change.is_some() {
             Atom::Target(self.clone())
+        } else {
+            Atom::Condition(self.condition.clone())
         }
+    }
+
+    /// Returns the slots whose change reaches the goal.
+    pub fn slots(&self) -> &[SlotId] {
+        self.change.as_ref().map_or(&[], |change| &change.slots)
     }
 
     /// Whether one of the `steps` from `state` changes one of the slots.
     pub fn is_changed(&self, state: &State, steps: &[Step]) -> bool {
         let mut targets = steps.iter().flat_map(|step| &step.target);
-        targets.any(|target| self.slots.iter().any(|slot| target[*slot] != state[*slot]))
+        targets.any(|target| self.slots().iter().any(|slot| target[*slot] != state[*slot]))
     }
 }
 
@@ -383,8 +435,10 @@ impl Instance<'_> {
 
                 // An array may have no elements in this instance. Then the component never changes.
                 let slots = by_holder.remove(&component(holder)).unwrap_or_default();
-                let demand = Demand::Possible(Target { condition, slots });
-                obligations.push(Obligation { component: component(holder), demand, conditions: Vec::new() });
+                let id = component(holder).expect("the type is not optional");
+                let change = Some(Change { component: id, variables: watched.variables.clone(), slots });
+                let demand = Demand::Possible(Target { condition, change, continuation: Continuation::Any });
+                obligations.push(Obligation { component: Some(id), demand, conditions: Vec::new() });
             }
         }
 

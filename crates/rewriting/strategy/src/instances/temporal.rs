@@ -11,9 +11,7 @@ use paramcheck_interface::{Bug, Reason, Truth, Unknown};
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::Expr;
-use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Obligation, Target, numbered_atoms};
 use paramcheck_rewriting_rules::live::Strength;
@@ -23,6 +21,7 @@ use paramcheck_temporal::system::{End, Kind, Run};
 use rustc_hash::FxHashSet;
 
 use super::safety::{Counterexample, Found, incomplete_in, lift, not_built};
+use super::stuck::{self, DeadEnd, nearest_dead_end};
 use super::system::{Question, Searchable};
 use crate::Status;
 
@@ -63,6 +62,9 @@ const PROBE_STATES: usize = 1_024;
 /// The number of further obligations in which a shorter counterexample is sought.
 const MAX_ALTERNATIVES: usize = 8;
 
+/// The maximum number of states of one instance that are tested by sets of values.
+const MAX_TESTED_STATES: usize = 2_000;
+
 /// Decides the obligations of a property on the runs that `assumption` allows. `system` must not be reduced.
 ///
 /// With bounds on infinite types, a proof means only that no counterexample was found, unless the instance has all runs of
@@ -74,9 +76,73 @@ pub fn check(
     assumption: &Assumption,
     limits: &Limits<'_>,
 ) -> Checked {
-    let search = |obligation, max_states| {
-        check_obligation(instance, system, obligation, assumption, &Limits { max_states, ..*limits })
+    let mut is_doubtful = false;
+    let checked = check_each(obligations, limits, &mut |obligation, max_states| {
+        let limits = &Limits { max_states, ..*limits };
+        let first = search_obligation(instance, system, obligation, assumption, limits);
+        if !has_reason(&first, Reason::Inconclusive) {
+            return first;
+        }
+
+        is_doubtful = true;
+        let Some(weaker) = avoiding_open_states(instance, obligation) else { return first };
+        let second = search_obligation(instance, system, &weaker, assumption, limits);
+        Checked { states: first.states + second.states, ..second }
+    });
+
+    // A number that keeps growing leaves every state a way to an open one, or to the state limit.
+    let is_hidden = match &checked.status {
+        Ok(Status::Proved(())) => is_doubtful,
+        Ok(Status::Unknown(why)) => matches!(why.reason, Reason::Inconclusive | Reason::StateLimit),
+        Ok(Status::Violated(_)) | Err(_) => false,
     };
+    if !is_hidden || instance.protocol.value_sorts.open.is_none() {
+        return checked;
+    }
+    match search_dead_end(instance, system, obligations, limits) {
+        Ok(None) => checked,
+        Ok(Some(refutation)) => Checked { status: Ok(Status::Violated(refutation)), ..checked },
+        Err(_) if limits.budget.check().is_ok() => checked,
+        Err(stop) => Checked { status: Ok(Status::Unknown(stop.into())), ..checked },
+    }
+}
+
+fn has_reason(checked: &Checked, reason: Reason) -> bool {
+    matches!(&checked.status, Ok(Status::Unknown(why)) if why.reason == reason)
+}
+
+/// Searches for a state in which sets of values exclude the target of an obligation.
+fn search_dead_end(
+    instance: &Instance<'_>,
+    system: &dyn Searchable,
+    obligations: &[Obligation],
+    limits: &Limits<'_>,
+) -> Result<Option<Refutation>, Stop> {
+    let mut targets = Vec::new();
+    for obligation in obligations {
+        let Demand::Possible(target) = &obligation.demand else { return Ok(None) };
+        targets.push(target);
+    }
+
+    let interpreter = &Interpreter::new(instance, limits.budget);
+    let initial = system.starts().iter().map(|packed| system.state(interpreter, packed));
+    let max_states = limits.max_states.min(MAX_TESTED_STATES);
+    let Some(DeadEnd { run, target }) = nearest_dead_end(interpreter, initial, &targets, max_states)? else {
+        return Ok(None);
+    };
+
+    let interpreter = &Interpreter::new(instance, &limits.budget.for_evidence());
+    assert_eq!(stuck::judge(interpreter, run.last(), &[targets[target]])?, Truth::Violated);
+    let lasso = Lasso { run, loop_from: None };
+    Ok(Some(Refutation { lasso, component: obligations[target].component, stops: false }))
+}
+
+/// Decides the obligations by a `search`, which gets the maximum number of states.
+fn check_each(
+    obligations: &[Obligation],
+    limits: &Limits<'_>,
+    search: &mut dyn FnMut(&Obligation, usize) -> Checked,
+) -> Checked {
     let mut total = Checked { status: Ok(Status::Proved(())), states: 0, has_fault: false };
     // Most violations are near an initial state, and an obligation that holds must not hide them.
     let probe = if obligations.len() > 1 { limits.max_states.min(PROBE_STATES) } else { limits.max_states };
@@ -84,9 +150,7 @@ pub fn check(
     while let Some((obligation, max_states)) = queue.pop_front() {
         let checked = search(obligation, max_states);
         total.has_fault |= checked.has_fault;
-        if max_states < limits.max_states
-            && matches!(&checked.status, Ok(Status::Unknown(why)) if why.reason == Reason::StateLimit)
-        {
+        if max_states < limits.max_states && has_reason(&checked, Reason::StateLimit) {
             queue.push_back((obligation, limits.max_states));
             continue;
         }
@@ -113,23 +177,13 @@ pub fn check(
     total
 }
 
-/// Searches for a counterexample. If the bounds may have caused it, searches again for one that avoids open states.
-fn check_obligation(
-    instance: &Instance<'_>,
-    system: &dyn Searchable,
-    obligation: &Obligation,
-    assumption: &Assumption,
-    limits: &Limits<'_>,
-) -> Checked {
-    let first = search_obligation(instance, system, obligation, assumption, limits);
-    let is_doubtful = matches!(&first.status, Ok(Status::Unknown(why)) if why.reason == Reason::Inconclusive);
-    let Some(open) = instance.protocol.value_sorts.open.clone().filter(|_| is_doubtful) else { return first };
-
-    // The weaker demand is met by every run that `judge` leaves undecided.
+/// Returns a weaker obligation that is met by every run that [`judge`] leaves undecided, if there are open states.
+fn avoiding_open_states(instance: &Instance<'_>, obligation: &Obligation) -> Option<Obligation> {
+    let open = instance.protocol.value_sorts.open.clone()?;
     let demand = match &obligation.demand {
-        Demand::Possible(Target { condition, slots }) => {
-            let condition = Expr::any(vec![open, condition.clone()], condition.span);
-            Demand::Possible(Target { condition, slots: slots.clone() })
+        Demand::Possible(target) => {
+            let condition = Expr::any(vec![open, target.condition.clone()], target.condition.span);
+            Demand::Possible(Target { condition, ..target.clone() })
         }
         Demand::Formula(formula) => {
             let reaches = Formula::Atom(Atom::Condition(open)).finally();
@@ -141,9 +195,7 @@ fn check_obligation(
             Demand::Formula(Formula::Or(vec![formula.clone(), excuse]))
         }
     };
-    let second =
-        search_obligation(instance, system, &Obligation { demand, ..obligation.clone() }, assumption, limits);
-    Checked { states: first.states + second.states, ..second }
+    Some(Obligation { demand, ..obligation.clone() })
 }
 
 fn search_obligation(
@@ -223,7 +275,7 @@ pub fn judge(
     let Lasso { run, loop_from } = lasso;
     let (formula, atoms) = match &obligation.demand {
         Demand::Formula(formula) => numbered_atoms(formula),
-        Demand::Possible(goal) => return judge_possible(interpreter, run.last(), goal),
+        Demand::Possible(goal) => return stuck::judge(interpreter, run.last(), &[goal]),
     };
     if !is_closed(interpreter, lasso, obligation, &atoms) {
         return Ok(Truth::NotViolated("the cycle does not return to the state in which it began".to_owned()));
@@ -297,7 +349,7 @@ fn is_closed(interpreter: &Interpreter<'_>, lasso: &Lasso, obligation: &Obligati
     abstraction.key(interpreter, first) == abstraction.key(interpreter, run.last())
 }
 
-fn undecided() -> Truth {
+pub(super) fn undecided() -> Truth {
     Truth::Undecided("the bounds may hide a step that the run depends on".to_owned())
 }
 
@@ -335,73 +387,4 @@ pub(crate) fn unfair_cycle(
     steps
         .find(|(_, step)| units(step).into_iter().any(is_starved))
         .map(|(state, step)| instance.step_name(state, step))
-}
-
-/// Checks that `goal` cannot be reached from `last`.
-fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Target) -> Result<Truth, Stop> {
-    let instance = interpreter.instance;
-    let watched = goal.slots.iter().map(|slot| instance.slots[*slot].variable).dedup().collect_vec();
-    let unobserved = &instance.protocol.unobserved_besides(&goal.condition, &watched);
-    let is_reached = || Truth::NotViolated("the goal is still reachable from the last state".to_owned());
-
-    let mut seen = FxHashSet::from_iter([interpreter.observation(last, unobserved)]);
-    let mut open = vec![last.clone()];
-    while let Some(state) = open.pop() {
-        if interpreter.holds(&goal.condition, &state)? != Ok(false) {
-            return Ok(is_reached());
-        } else if interpreter.is_open(&state)? {
-            return Ok(undecided());
-        }
-
-        // Spreading the values out again leaves room for new ones between them.
-        let state = interpreter.spread(&state);
-        let steps = interpreter.steps(&state, &interpreter.known(&state))?;
-        if goal.is_changed(&state, &steps) {
-            return Ok(is_reached());
-        }
-        for step in steps {
-            if let Ok(target) = step.target
-                && seen.insert(interpreter.observation(&target, unobserved))
-            {
-                open.push(instance.with_values_of(target, unobserved, &state));
-            }
-        }
-    }
-    Ok(Truth::Violated)
-}
-
-/// The future of the components in one state. It omits those that may stop, and those about which the bounds leave a doubt.
-#[derive(Clone, Debug, Default)]
-pub struct Prospects {
-    /// The components that never change again, and may not stop.
-    pub stuck: Vec<ComponentId>,
-    /// The components that can still change.
-    pub moving: Vec<ComponentId>,
-}
-
-/// Classifies the components in `state` by the definition of `local_deadlock`.
-///
-/// # Errors
-/// The interpreter's budget is exhausted.
-pub fn prospects(
-    interpreter: &Interpreter<'_>,
-    local: &LocalDeadlock,
-    state: &State,
-) -> Result<Prospects, Stop> {
-    let mut obligations = interpreter.instance.local_obligations(local);
-    obligations.sort_by_key(|obligation| obligation.component);
-
-    let mut prospects = Prospects::default();
-    for obligation in obligations {
-        let Obligation { component: Some(component), demand: Demand::Possible(goal), .. } = obligation else {
-            unreachable!("each component has a target")
-        };
-        let change = Target { condition: truth(false), slots: goal.slots.clone() };
-        if judge_possible(interpreter, state, &goal)? == Truth::Violated {
-            prospects.stuck.push(component);
-        } else if matches!(judge_possible(interpreter, state, &change)?, Truth::NotViolated(_)) {
-            prospects.moving.push(component);
-        }
-    }
-    Ok(prospects)
 }

@@ -9,6 +9,10 @@ use paramcheck_rewriting_syntax::{parse, print};
 
 const FLAG: &str = "var zz: bool = false;";
 
+const CLOCK: &str = "var zz_now, zz_beat: nat = 0;
+action zz_tick() { zz_now += 1; }
+action zz_heartbeat() when zz_now - zz_beat >= 2 { zz_beat := zz_now; }";
+
 /// A harmless edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edit {
@@ -45,11 +49,14 @@ pub enum Edit {
     Let,
     /// `let m = e; n := m;` becomes `n := e;`, and the rest of the block reads `n` in place of `m`.
     Reread,
+    /// An unbounded clock ticks, and a guard reads it. Unlike the other edits, it keeps only the invariants and
+    /// `local_deadlock`, since a step is always enabled. Not every prover supports it.
+    Clock,
 }
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 16] = [
+    pub const ALL: [Edit; 17] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -66,6 +73,7 @@ impl Edit {
         Edit::Statistic,
         Edit::Let,
         Edit::Reread,
+        Edit::Clock,
     ];
 
     /// Returns the edited text, or `None` if the model has nothing to edit.
@@ -96,6 +104,9 @@ impl Edit {
             Edit::Let => with_lets(text, &model).filter(|edited| lower::load(edited).protocol.is_some()),
             // The variable may have another type than the name.
             Edit::Reread => rereading(text, &model).filter(|edited| lower::load(edited).protocol.is_some()),
+            Edit::Clock => {
+                Some(format!("{text}\n{CLOCK}\n")).filter(|edited| lower::load(edited).protocol.is_some())
+            }
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.

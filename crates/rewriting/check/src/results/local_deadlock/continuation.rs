@@ -6,12 +6,14 @@
 use itertools::Itertools;
 use paramcheck_base::graph::reachable;
 use paramcheck_base::limits::Stop;
+use paramcheck_interface::Truth;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{Demand, Target};
-use paramcheck_rewriting_strategy::instances::temporal::{Refutation, prospects};
+use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
+use paramcheck_rewriting_strategy::instances::temporal::Refutation;
 use paramcheck_text::counts::plural;
 use rustc_hash::FxHashMap;
 
@@ -29,7 +31,7 @@ pub(crate) fn continue_run(
 
     let steps = Future::explore(interpreter, local, run.last()).ok()?.steps_to_most_stuck(run.last())?;
     let last = steps.last()?.target.as_ref().ok()?;
-    if prospects(interpreter, local, last).ok()?.stuck.is_empty() {
+    if StuckTest::new(interpreter.instance, local).judge(interpreter, last, None).ok()? != Truth::Violated {
         return None;
     }
 

@@ -4,6 +4,7 @@
 
 mod clocks;
 mod constants;
+mod dead_ends;
 mod harness;
 mod models;
 mod nets;

@@ -8,11 +8,13 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::Request;
 use paramcheck_interface::{Options, Verdict};
+use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::every;
+use paramcheck_test_support::scale::{assert_enough, every};
 
 use super::{check_watched, emit, load, source};
+use crate::suite::ALL;
 
 /// Returns the verdicts for `properties`, or for the default ones.
 fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
@@ -54,6 +56,9 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
         let mut kept = decided.clone();
         let removes_instances = matches!(edit, Edit::Assume | Edit::Lopsided);
         kept.retain(|name| !removes_instances || expected[*name] == Verdict::Proved);
+        if edit == Edit::Clock {
+            kept.retain(|name| survives_clock(&text, name) && expected[*name] == Verdict::Violated);
+        }
 
         let edited = edit.apply(&text).filter(|_| !kept.is_empty());
         variants.extend(edited.map(|edited| (format!("{edit:?}"), verdicts(&edited, &kept))));
@@ -86,6 +91,43 @@ fn a_harmless_edit_loses_no_verdict() {
     for (path, properties) in models {
         assert_eq!(lost_verdicts(path, properties), [""; 0]);
     }
+}
+
+#[test]
+fn a_clock_hides_no_local_deadlock_and_no_broken_invariant() {
+    let folders = ["tests/cases/rewriting/local", "examples/deadlocks", "examples/variables"];
+    let mut compared = Vec::new();
+    let mut lost = Vec::new();
+    for entry in folders.into_iter().flat_map(corpus::entries) {
+        let text = &entry.source.text;
+        let Some(edited) = Edit::Clock.apply(text) else { continue };
+        for result in &entry.case.results {
+            if result.outcome.verdict != Verdict::Violated || !survives_clock(text, &result.property) {
+                continue;
+            }
+
+            let budget = &Budget::unlimited();
+            let settings = &entry.case.configuration.settings;
+            let loaded = paramcheck_driver::load(ALL, entry.language(ALL), source(&edited), settings, budget);
+            let mut model = loaded.model.unwrap();
+            let request = Request { text: result.property.clone(), kind: None };
+            let selected = paramcheck_driver::select(&mut *model, &[request]).properties;
+            let found = check_watched(&*model, &selected, &Options::default(), budget).unwrap();
+            if found[0].verdict() != Verdict::Violated {
+                lost.push(format!("{}: {}", entry.name(), result.property));
+            }
+            compared.push(result.property.clone());
+        }
+    }
+
+    assert_eq!(lost, [""; 0]);
+    let local = compared.iter().filter(|name| *name == LOCAL_DEADLOCK).count();
+    assert_enough!(local >= 15 && compared.len() - local >= 5, "{compared:?}");
+}
+
+/// Whether [`Edit::Clock`] keeps the truth of a property of `text`.
+fn survives_clock(text: &str, name: &str) -> bool {
+    name == LOCAL_DEADLOCK || text.contains(&format!("invariant {name} "))
 }
 
 /// Reading an assigned place can be a runtime error, and a further read must neither add nor remove it.
