@@ -1,8 +1,14 @@
 //! Lists the files of the repository.
 
 use std::fs;
+use std::path::{MAIN_SEPARATOR, Path};
 
 use paramcheck_test_support::root;
+
+/// The path of a file below the root, with `/` between folders on every system.
+pub(crate) fn project_name(path: &Path) -> String {
+    path.strip_prefix(root()).unwrap().to_str().unwrap().replace(MAIN_SEPARATOR, "/")
+}
 
 /// The files of the project by their path below the root, without build products and fetched sources.
 pub(crate) fn project_files() -> Vec<String> {
@@ -14,7 +20,7 @@ pub(crate) fn project_files() -> Vec<String> {
             let path = entry.path();
             let name = entry.file_name().into_string().unwrap();
             if !path.is_dir() {
-                files.push(path.strip_prefix(root()).unwrap().display().to_string());
+                files.push(project_name(&path));
             } else if !name.starts_with('.') && !name.starts_with("vendor-src") && !IGNORED.contains(&&*name)
             {
                 folders.push(path);

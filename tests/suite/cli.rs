@@ -2,6 +2,8 @@
 //!
 //! Every test starts the built binary. Times are redacted. No test depends on the duration of a run, apart
 //! from generous timeouts for child processes.
+//!
+//! The modules for Unix use shell scripts, signals or terminals. Those for Linux also inspect processes in `/proc`.
 
 #[cfg(feature = "thorough")]
 mod advice;

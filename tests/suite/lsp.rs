@@ -21,6 +21,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::common::client::{self, Editor};
+use crate::common::files::project_name;
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::scale;
 use serde_json::Value;
@@ -56,8 +57,7 @@ fn files(folder: &str, extensions: &[&str]) -> Vec<String> {
     };
     found.retain(|path| is_wanted(path));
     found.sort();
-    let name = |path: PathBuf| path.strip_prefix(root()).unwrap().to_str().unwrap().to_owned();
-    found.into_iter().map(name).collect()
+    found.iter().map(|path| project_name(path)).collect()
 }
 
 /// The output of the program.

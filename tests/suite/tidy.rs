@@ -9,7 +9,7 @@ use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::{root, upstream};
 use toml_edit::DocumentMut;
 
-use crate::common::files::project_files;
+use crate::common::files::{project_files, project_name};
 
 fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).unwrap() {
@@ -31,8 +31,7 @@ fn files() -> Vec<(String, String)> {
     }
     found.sort();
     assert!(found.len() > 400);
-    let name = |path: &Path| path.strip_prefix(root).unwrap().display().to_string();
-    found.iter().map(|path| (name(path), fs::read_to_string(path).unwrap())).collect()
+    found.iter().map(|path| (project_name(path), fs::read_to_string(path).unwrap())).collect()
 }
 
 #[test]

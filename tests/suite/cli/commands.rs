@@ -180,7 +180,7 @@ fn a_closed_pipe_is_not_a_failure_of_other_commands() {
     }
 }
 
-#[cfg(target_os = "linux")]
+#[cfg(target_os = "linux")] // Only Linux has `/dev/full`.
 #[test]
 fn a_full_disk_is_reported() {
     for call in [

@@ -181,7 +181,7 @@ fn a_limit_leaves_the_property_open() {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
+#[cfg(target_os = "linux")] // It finds the worker in `/proc`.
 fn work_ends_when_its_connection_closes() {
     for call in ["check", "report"] {
         let served = Served::start(&[]);
@@ -218,7 +218,7 @@ fn work_ends_when_the_server_is_gone() {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
+#[cfg(target_os = "linux")] // It finds the worker in `/proc`.
 fn a_worker_that_dies_is_a_rejection() {
     let served = Served::start(&[]);
     let stream = served.call("check", &about("m.labs", ENDLESS));
@@ -292,7 +292,7 @@ fn slow_bodies_time_out() {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
+#[cfg(target_os = "linux")] // It measures the server in `/proc`.
 #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn unfinished_requests_do_not_lock_out_the_page() {
     let served = Served::start(&["tests/cases/rewriting/commands/served.rws"]);
@@ -310,7 +310,7 @@ fn unfinished_requests_do_not_lock_out_the_page() {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
+#[cfg(target_os = "linux")] // It measures the server in `/proc`.
 #[cfg_attr(not(feature = "thorough"), ignore = "thorough")]
 fn unfinished_bodies_hold_bounded_memory() {
     let served = Served::start(&["tests/cases/rewriting/commands/served.rws"]);

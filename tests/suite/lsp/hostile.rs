@@ -1,4 +1,6 @@
 //! Documents that exhaust time or memory: the server survives them, and no child process survives the server.
+//!
+//! The tests for Linux depend on its figures of memory, or inspect processes in `/proc`.
 
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::scale;

@@ -418,6 +418,6 @@ mod tests {
             Budget { deadline: Some(now), max_grace_period: Some(Duration::ZERO), ..Budget::default() };
         assert_eq!(budget.for_evidence().check(), Err(Stop::Time));
         // The values exceed these bounds only by the running time of the test.
-        assert!(given(0) >= 2 && given(5) >= 5 && given(3600) >= 10 && given(5) < given(3600));
+        assert!(given(0) >= 2 && given(5) >= 5 && given(12) >= 10 && given(5) < given(12));
     }
 }

@@ -128,13 +128,16 @@ fn keys(path: Option<&Path>, metadata: io::Result<Metadata>) -> Vec<Key> {
     identity.into_iter().chain(path.and_then(|path| path.canonicalize().ok()).map(Key::Path)).collect()
 }
 
-/// Returns the device and inode numbers, on systems that have them.
+/// Returns the device and inode numbers.
+#[cfg(unix)]
 pub(crate) fn identity(metadata: &Metadata) -> Option<(u64, u64)> {
-    #[cfg(unix)]
     use std::os::unix::fs::MetadataExt;
-    #[cfg(unix)]
-    return Some((metadata.dev(), metadata.ino()));
-    #[cfg(not(unix))]
+    Some((metadata.dev(), metadata.ino()))
+}
+
+/// Elsewhere, the standard library reports no such numbers.
+#[cfg(not(unix))]
+fn identity(_: &Metadata) -> Option<(u64, u64)> {
     None
 }
 

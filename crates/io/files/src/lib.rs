@@ -9,7 +9,6 @@
 mod input;
 mod output;
 #[cfg(test)]
-#[cfg(unix)]
 mod tests;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -124,6 +124,7 @@ pub fn open_lock(path: &Path) -> io::Result<File> {
 
 /// Opens `path` for direct writing if it is a pipe, a device or a standard stream, which renaming must not
 /// replace.
+#[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has paths for the standard streams"))]
 fn open_stream(path: &Path, mode: Mode) -> io::Result<Option<File>> {
     let Ok(target) = fs::metadata(path) else { return Ok(None) };
     // With `--output /dev/stdout >>log`, renaming would discard the earlier contents of the log.

@@ -1,3 +1,4 @@
+#[cfg(unix)]
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -25,6 +26,7 @@ fn entries(folder: &Path) -> usize {
     fs::read_dir(folder).unwrap().count()
 }
 
+#[cfg(unix)] // Windows has no permission bits.
 #[test]
 fn replacing_keeps_permissions_and_leaves_no_other_file() {
     in_folder(|at| {
@@ -48,7 +50,9 @@ fn a_failed_write_changes_nothing() {
         });
         assert_eq!(full.unwrap_err().kind(), io::ErrorKind::StorageFull);
         assert_eq!(put(&at("file"), Mode::Create).unwrap_err().kind(), io::ErrorKind::AlreadyExists);
-        assert_eq!(put(&at(""), Mode::Replace).unwrap_err().kind(), io::ErrorKind::IsADirectory);
+        let is_folder =
+            if cfg!(windows) { io::ErrorKind::PermissionDenied } else { io::ErrorKind::IsADirectory };
+        assert_eq!(put(&at(""), Mode::Replace).unwrap_err().kind(), is_folder);
         assert_eq!(put(&at("missing/file"), Mode::Replace).unwrap_err().kind(), io::ErrorKind::NotFound);
         assert_eq!((&*text(&at("file")), entries(&at(""))), ("old", 1));
     });
@@ -67,6 +71,7 @@ fn an_abandoned_write_leaves_no_file() {
     });
 }
 
+#[cfg(unix)] // On Windows, creating a symbolic link needs a privilege.
 #[test]
 fn links_are_followed_only_where_the_user_named_the_path() {
     in_folder(|at| {
@@ -83,6 +88,7 @@ fn links_are_followed_only_where_the_user_named_the_path() {
     });
 }
 
+#[cfg(unix)] // The devices of Windows have no metadata.
 #[test]
 fn a_device_may_be_both_read_and_written() {
     in_folder(|_| {
@@ -93,6 +99,7 @@ fn a_device_may_be_both_read_and_written() {
     });
 }
 
+#[cfg(unix)] // On Windows, creating a symbolic link needs a privilege.
 #[test]
 fn an_input_is_recognized_under_every_name() {
     in_folder(|at| {
@@ -115,6 +122,7 @@ fn an_input_is_recognized_under_every_name() {
     });
 }
 
+#[cfg(unix)] // On Windows, creating a symbolic link needs a privilege.
 #[test]
 fn no_link_is_followed_out_of_a_folder() {
     in_folder(|at| {
@@ -131,6 +139,20 @@ fn no_link_is_followed_out_of_a_folder() {
         for name in ["outside", "up/secret"] {
             assert!(input::open_without_links(&at("top"), Path::new(name)).is_err());
         }
+    });
+}
+
+#[test]
+fn an_input_is_replaced_only_on_request() {
+    in_folder(|at| {
+        fs::create_dir(at("below")).unwrap();
+        fs::write(at("input"), "old").unwrap();
+        open(&at("input")).unwrap();
+        assert!(IsInput::caused(&put(&at("below/../input"), Mode::Replace).unwrap_err()));
+        assert_eq!(text(&at("input")), "old");
+
+        put(&at("input"), Mode::RewriteInput).unwrap();
+        assert_eq!((&*text(&at("input")), entries(&at(""))), ("new", 2));
     });
 }
 

@@ -183,7 +183,7 @@ fn help_and_version() {
 }
 
 /// The argument must not be ignored, or a certificate for any property would be accepted.
-#[cfg(unix)]
+#[cfg(unix)] // Only there can an argument be arbitrary bytes.
 #[test]
 fn an_error_that_is_no_text_is_bad_input() {
     use std::os::unix::ffi::OsStrExt;
