@@ -8,7 +8,7 @@ use paramcheck_driver::load;
 use paramcheck_interface::editor::{Category, Index};
 use paramcheck_interface::{Inclusion, Language, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::input::TOO_LARGE;
+use paramcheck_text::diagnostic::codes::input::{BUG, TOO_LARGE};
 use paramcheck_text::source::{SourceFile, Span};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -31,7 +31,7 @@ pub(crate) struct Analysis {
     pub(crate) on_request: Vec<Anchor>,
     /// The model's parameters. If there are any, no property is checked.
     pub(crate) parameters: Vec<String>,
-    /// Whether the text was too expensive to analyze.
+    /// Whether the text was not analyzed, because that is too expensive or has failed.
     pub(crate) is_skipped: bool,
 }
 
@@ -48,6 +48,14 @@ impl Analysis {
         let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
             .help("the editor does not analyze this document; run `paramcheck` on the file");
         Analysis { diagnostics: vec![too_large], is_skipped: true, ..Analysis::default() }
+    }
+
+    /// Like [`Analysis::skipped`], for a failure that is no fault of the document.
+    pub(crate) fn failed(message: String) -> Self {
+        let failure = Diagnostic::new(&BUG, message, Span::default(), "").help(
+            "the log of the language server may show the cause; `paramcheck` on the file may still work",
+        );
+        Analysis { diagnostics: vec![failure], is_skipped: true, ..Analysis::default() }
     }
 
     /// Analyzes a text in this process, without limits.

@@ -11,7 +11,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use crate::Configuration;
 use crate::analysis::{Analysis, MAX_DOCUMENT_BYTES};
-use crate::job;
+use crate::job::{self, JobError};
 use crate::positions::{Encoding, Lines};
 
 /// An open document.
@@ -103,14 +103,15 @@ impl Document {
     }
 
     /// Analyzes `source` in the document's language. The analysis is skipped if a trial run in a child
-    /// process exceeds a limit.
+    /// process exceeds a limit or fails.
     pub(crate) fn analyze(&self, source: &Arc<SourceFile>) -> Analysis {
         if let Some(reason) = self.dropped.clone().or_else(|| rejection(&source.text, &self.configuration)) {
             return Analysis::skipped(format!("{reason}; it is ignored until it is opened again"));
         }
         match job::trial(&job::request(self.language, source), &self.configuration) {
             Ok(()) => Analysis::new(self.language, source),
-            Err(reason) => Analysis::skipped(format!("the document is too complex ({reason})")),
+            Err(JobError::Limit(stop)) => Analysis::skipped(format!("the document is too complex ({stop})")),
+            Err(error) => Analysis::failed(format!("the document could not be analyzed: {error}")),
         }
     }
 

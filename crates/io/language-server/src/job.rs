@@ -7,9 +7,10 @@
 //! The server analyzes and formats documents in its own process. A child first tries both operations
 //! ([`trial`]), so that the server can skip a document that would exceed the limits.
 
+use std::fmt;
 use std::io::{self, BufReader, Read, Write};
 use std::ops::Range;
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -29,8 +30,38 @@ const GRACE: Duration = Duration::from_secs(1);
 const TRIAL_TIME_LIMIT: Duration = Duration::from_secs(10);
 /// The maximum size of a reply, in bytes. A long one consists mostly of the states of a trace, which are not stored.
 const MAX_REPLY_BYTES: u64 = 256 << 20;
-/// The reason for the failure of a child that crashed or printed something unexpected.
-const NO_RESULT: &str = "the child process ended without a result";
+
+/// The reason why a job has no result.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum JobError {
+    /// The job needs more time or memory.
+    Limit(Stop),
+    /// The child has rejected the job with this message.
+    Rejected(String),
+    /// The child has crashed or printed something unexpected. It has this status, unless it is still running.
+    NoResult(Option<ExitStatus>),
+}
+
+impl JobError {
+    /// Classifies the message of a rejection.
+    fn of_rejection(message: String) -> Self {
+        let limit =
+            [Stop::Time, Stop::Memory, Stop::Work].into_iter().find(|stop| stop.to_string() == message);
+        limit.map_or(JobError::Rejected(message), JobError::Limit)
+    }
+}
+
+impl fmt::Display for JobError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const NO_RESULT: &str = "the child process ended without a result";
+        match self {
+            JobError::Limit(stop) => stop.fmt(formatter),
+            JobError::Rejected(message) => formatter.write_str(message),
+            JobError::NoResult(None) => formatter.write_str(NO_RESULT),
+            JobError::NoResult(Some(status)) => write!(formatter, "{NO_RESULT} ({status})"),
+        }
+    }
+}
 
 /// The purpose of a child process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,9 +111,9 @@ pub(crate) struct ReportedStep {
 
 impl Report {
     /// Combines the report for `property` with the others, which are runtime errors that the search has found.
-    pub(crate) fn combine(property: &str, mut reports: Vec<Report>) -> Result<Self, String> {
+    pub(crate) fn combine(property: &str, mut reports: Vec<Report>) -> Result<Self, JobError> {
         let position = reports.iter().position(|report| report.result.property == property);
-        let mut combined = reports.remove(position.ok_or(NO_RESULT)?);
+        let mut combined = reports.remove(position.ok_or(JobError::NoResult(None))?);
         for error in reports {
             combined.text += &error.text;
             if combined.result.verdict != Verdict::Violated {
@@ -116,11 +147,11 @@ pub(crate) fn request(language: &dyn Language, source: &SourceFile) -> Value {
 ///
 /// # Errors
 /// The child did not finish. The error gives the reason.
-pub(crate) fn trial(request: &Value, configuration: &Configuration) -> Result<(), String> {
+pub(crate) fn trial(request: &Value, configuration: &Configuration) -> Result<(), JobError> {
     let command = (configuration.job_command)(JobKind::Trial, TRIAL_TIME_LIMIT);
     // If no child can be started, the limit on the document's size is the only protection.
-    let Ok((_process, pipes)) = Process::start(command) else { return Ok(()) };
-    pipes.run(request, TRIAL_TIME_LIMIT).map(drop)
+    let Ok((process, pipes)) = Process::start(command) else { return Ok(()) };
+    pipes.run(request, TRIAL_TIME_LIMIT).map(drop).map_err(|error| process.explain(error))
 }
 
 /// A child process that ends on drop.
@@ -140,15 +171,34 @@ impl Process {
             process.child.stdin.take().zip(process.child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         Ok((process, Pipes { input, output, owner }))
     }
+
+    /// Adds the child's exit status to an error that gives no other reason.
+    pub(crate) fn explain(mut self, error: JobError) -> JobError {
+        match error {
+            JobError::NoResult(None) => JobError::NoResult(self.wait()),
+            _ => error,
+        }
+    }
+
+    /// Returns the exit status, if the child ends within the grace period.
+    fn wait(&mut self) -> Option<ExitStatus> {
+        let begin = Instant::now();
+        while begin.elapsed() < GRACE {
+            if let Some(status) = self.child.try_wait().ok()? {
+                return Some(status);
+            }
+            thread::sleep(Duration::from_millis(1));
+        }
+        None
+    }
 }
 
 impl Drop for Process {
     fn drop(&mut self) {
         // A child ends its solver when its input is closed, but not when it is killed.
         let has_job = self.input.take().is_some_and(|input| input.try_recv().is_ok());
-        let begin = Instant::now();
-        while has_job && begin.elapsed() < GRACE && matches!(self.child.try_wait(), Ok(None)) {
-            thread::sleep(Duration::from_millis(1));
+        if has_job {
+            self.wait();
         }
         let _ = self.child.kill();
         let _ = self.child.wait();
@@ -164,19 +214,19 @@ pub(crate) struct Pipes {
 
 impl Pipes {
     /// Sends `request` and waits for the reply, until the child exits or exceeds the time limit.
-    pub(crate) fn run(self, request: &Value, time_limit: Duration) -> Result<Vec<Report>, String> {
+    pub(crate) fn run(self, request: &Value, time_limit: Duration) -> Result<Vec<Report>, JobError> {
         let request = format!("{request}\n");
         let (sender, receiver) = mpsc::channel();
         // Pipes have no timeout, so a thread does the I/O. It ends at the latest when the child is killed.
         let _ = thread::Builder::new().spawn(move || sender.send(self.exchange(&request)));
         match receiver.recv_timeout(time_limit.saturating_add(GRACE)) {
             Ok(reply) => reply,
-            Err(RecvTimeoutError::Timeout) => Err(Stop::Time.to_string()),
-            Err(RecvTimeoutError::Disconnected) => Err(NO_RESULT.to_owned()),
+            Err(RecvTimeoutError::Timeout) => Err(JobError::Limit(Stop::Time)),
+            Err(RecvTimeoutError::Disconnected) => Err(JobError::NoResult(None)),
         }
     }
 
-    fn exchange(mut self, request: &str) -> Result<Vec<Report>, String> {
+    fn exchange(mut self, request: &str) -> Result<Vec<Report>, JobError> {
         // Ignore write errors: a child that was stopped before reading the whole job still prints the reason.
         let _ = self.input.write_all(request.as_bytes());
         let _ = self.owner.send(self.input);
@@ -186,22 +236,25 @@ impl Pipes {
         for event in Deserializer::from_reader(output).into_iter::<Event>().map_while(Result::ok) {
             match event.event.as_str() {
                 "verdict" => reports.extend(event.outcome),
-                "rejection" => return Err(event.message.ok_or(NO_RESULT)?),
+                "rejection" => {
+                    return Err(event.message.map_or(JobError::NoResult(None), JobError::of_rejection));
+                }
                 "done" => return Ok(reports),
                 _ => {}
             }
         }
-        Err(NO_RESULT.to_owned())
+        Err(JobError::NoResult(None))
     }
 }
 
+// The children are scripts for a POSIX shell.
 #[cfg(test)]
 #[cfg(unix)]
 mod tests {
     use super::*;
 
     /// Runs a shell script in place of the child, and returns the reason why the job failed.
-    fn failure(script: &str, time_limit: Duration) -> String {
+    fn failure(script: &str, time_limit: Duration) -> JobError {
         let mut command = Command::new("sh");
         command.args(["-c", script]);
         let (_process, pipes) = Process::start(command).unwrap();
@@ -211,15 +264,17 @@ mod tests {
 
     #[test]
     fn a_child_that_misbehaves_fails_the_job() {
-        let died = "the child process ended without a result";
+        let reject =
+            |message: &str| format!(r#"echo '{{"event":"rejection","message":"{message}"}}'; exit 2"#);
         for (script, expected) in [
-            (r#"echo '{"event":"rejection","message":"interrupted"}'; exit 130"#, "interrupted"),
-            (r#"printf '{"event":"verdict","outcome":{"title":"pro'; kill -9 $$"#, died),
-            ("exec yes <&-", died),
-            ("echo null", died),
+            (reject("interrupted").as_str(), JobError::Rejected("interrupted".to_owned())),
+            (&reject(&Stop::Memory.to_string()), JobError::Limit(Stop::Memory)),
+            (r#"printf '{"event":"verdict","outcome":{"title":"pro'; kill -9 $$"#, JobError::NoResult(None)),
+            ("exec yes <&-", JobError::NoResult(None)),
+            ("echo null", JobError::NoResult(None)),
         ] {
             assert_eq!(failure(script, Duration::MAX), expected, "{script}");
         }
-        assert_eq!(failure("exec sleep 3600", Duration::ZERO), Stop::Time.to_string());
+        assert_eq!(failure("exec sleep 3600", Duration::ZERO), JobError::Limit(Stop::Time));
     }
 }

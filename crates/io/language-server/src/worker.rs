@@ -173,10 +173,9 @@ fn run_next_job(shared: &Shared, configuration: &Configuration) {
             drop(state);
             let reply = pipes.run(&task.request, configuration.time_limit);
             state = shared.lock();
-            if state.current.take().is_none() {
-                return;
-            }
-            reply.and_then(|reports| Report::combine(&property, reports))
+            let Some((_, process)) = state.current.take() else { return };
+            let report = reply.and_then(|reports| Report::combine(&property, reports));
+            report.map_err(|error| process.explain(error).to_string())
         }
         Err(error) => Err(format!("cannot start a child process: {error}")),
     };

@@ -33,6 +33,8 @@ struct Running {
     /// The child, until it is waited for.
     child: Option<Child>,
     output: BufReader<ChildStdout>,
+    /// Whether the child has printed a line.
+    has_replied: bool,
     /// The child's standard input. The child ends when it is closed. If it were killed instead, its solver would go on.
     _input: ChildStdin,
     _permit: OwnedSemaphorePermit,
@@ -79,11 +81,13 @@ impl Running {
             child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         // The request must be a single line. In JSON, a tab is allowed exactly where a line break is.
         request.bytes.iter_mut().filter(|byte| **byte == b'\n').for_each(|byte| *byte = b'\t');
-        input.write_all(&request.bytes).await?;
-        input.write_all(b"\n").await?;
+        // If the child has ended without reading it, its output and its status give the reason.
+        let _ = input.write_all(&request.bytes).await;
+        let _ = input.write_all(b"\n").await;
         Ok(Running {
             child: Some(child),
             output: BufReader::new(output),
+            has_replied: false,
             _input: input,
             _permit: permit,
             connection,
@@ -94,24 +98,32 @@ impl Running {
     async fn line(&mut self) -> Option<String> {
         let mut line = String::new();
         self.output.read_line(&mut line).await.ok()?;
-        line.ends_with('\n').then_some(line)
+        let is_complete = line.ends_with('\n');
+        self.has_replied |= is_complete;
+        is_complete.then_some(line)
     }
 
-    /// Waits for the child, and maps its exit code to an HTTP status. Returns `None` if the child crashed or
-    /// was killed.
-    async fn status(mut self) -> Option<StatusCode> {
-        match self.child.take()?.wait().await.ok()?.code()? {
-            0 => Some(StatusCode::OK),
-            2 => Some(StatusCode::UNPROCESSABLE_ENTITY),
-            _ => None,
+    /// Waits for the child, and maps its exit code to an HTTP status.
+    ///
+    /// # Errors
+    /// The child crashed or was killed. The error is the message for the client.
+    async fn status(mut self) -> Result<StatusCode, String> {
+        let mut child = self.child.take().expect("the child is waited for once");
+        let status = child.wait().await.map_err(|error| format!("{CRASHED} ({error})"))?;
+        match status.code() {
+            Some(0) => Ok(StatusCode::OK),
+            Some(2) if self.has_replied => Ok(StatusCode::UNPROCESSABLE_ENTITY),
+            _ => Err(format!("{CRASHED} ({status})")),
         }
     }
 
     async fn whole(mut self) -> Response {
-        match self.line().await.zip(self.status().await) {
-            Some((line, status)) => response::of(status, JSON, line),
-            None => rejection(StatusCode::INTERNAL_SERVER_ERROR, CRASHED, CRASHED_HELP),
-        }
+        let message = match (self.line().await, self.status().await) {
+            (Some(line), Ok(status)) => return response::of(status, JSON, line),
+            (None, Ok(_)) => CRASHED.to_owned(),
+            (_, Err(message)) => message,
+        };
+        rejection(StatusCode::INTERNAL_SERVER_ERROR, &message, CRASHED_HELP)
     }
 
     fn streamed(self) -> Response {
@@ -120,7 +132,8 @@ impl Running {
             if let Some(line) = running.line().await {
                 return Some((Ok::<_, Infallible>(line), Some(running)));
             }
-            running.status().await.is_none().then(|| (Ok(rejection_line(CRASHED, CRASHED_HELP)), None))
+            let message = running.status().await.err()?;
+            Some((Ok(rejection_line(&message, CRASHED_HELP)), None))
         });
         response::of(StatusCode::OK, "application/x-ndjson", Body::from_stream(lines))
     }
