@@ -28,6 +28,7 @@ mod session;
 mod supervisor;
 mod trace;
 mod watch;
+mod wildcards;
 
 use std::ffi::OsString;
 use std::io::{self, Write};

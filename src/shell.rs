@@ -1,4 +1,4 @@
-//! Formats suggested commands for a POSIX shell.
+//! Formats suggested commands for the shell of this system: a POSIX shell, or `cmd` and PowerShell on Windows.
 
 use itertools::Itertools;
 use paramcheck_interface::{Schedule, Settings};
@@ -46,11 +46,54 @@ pub(crate) fn argument(path: &str) -> String {
     if path != "-" && path.starts_with('-') { format!("./{path}") } else { path.to_owned() }
 }
 
-/// Quotes `text` as one word for a POSIX shell.
+/// Quotes `text` as one word for the shell of this system.
 pub(crate) fn quoted(text: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,+@%".contains(c);
-    if !text.is_empty() && text.chars().all(is_plain) {
+    if cfg!(windows) { quoted_for_windows(text) } else { quoted_for_posix(text) }
+}
+
+/// Whether `text` is a word of letters, digits and `punctuation`.
+fn is_plain(text: &str, punctuation: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || punctuation.contains(c))
+}
+
+fn quoted_for_posix(text: &str) -> String {
+    if is_plain(text, "-_./:=,+@%") {
         return text.to_owned();
     }
     format!("'{}'", text.replace('\'', "'\\''"))
+}
+
+/// Quotes `text` for both `cmd` and PowerShell. If no spelling suits both, PowerShell is preferred.
+fn quoted_for_windows(text: &str) -> String {
+    if is_plain(text, "-_./:=+") {
+        return text.to_owned();
+    }
+    if text.contains(['$', '`', '"']) {
+        return format!("'{}'", text.replace('\'', "''"));
+    }
+
+    // Backslashes are special only before a quote.
+    let trailing_backslashes = &text[text.trim_end_matches('\\').len()..];
+    format!("\"{text}{trailing_backslashes}\"")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_is_quoted_for_each_shell() {
+        for (text, posix, windows) in [
+            ("sub/a.rws", "sub/a.rws", "sub/a.rws"),
+            (r"sub\a.rws", r"'sub\a.rws'", r#""sub\a.rws""#),
+            (r"my models\", r"'my models\'", r#""my models\\""#),
+            ("e = #a > 1 & !b", "'e = #a > 1 & !b'", r#""e = #a > 1 & !b""#),
+            ("2,3", "2,3", r#""2,3""#),
+            ("'a", r"''\''a'", r#""'a""#),
+            ("$it's", r"'$it'\''s'", "'$it''s'"),
+            ("", "''", r#""""#),
+        ] {
+            assert_eq!([quoted_for_posix(text), quoted_for_windows(text)], [posix, windows]);
+        }
+    }
 }

@@ -1,7 +1,7 @@
 //! The tests that are data: one test for each case of the corpus, page with console blocks, and annotated file.
 //!
-//! The files are found at run time, so adding one compiles nothing. The tests that need the toy language or
-//! `paramcheck-certify` are here too, because this program can act as both.
+//! The files are found at run time, so adding one compiles nothing. The tests that need the toy language,
+//! `paramcheck-certify` or a child that misbehaves are here too, because this program can act as each of them.
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 
@@ -18,9 +18,11 @@ fn main() -> ExitCode {
 
     // The pages take longest, so they start first.
     data::harness::run([
+        // The commands of a page are written for a POSIX shell.
         #[cfg(unix)]
         ("transcripts", data::transcripts::tests()),
         ("certificates", data::certificates::tests()),
+        ("children", data::children::tests()),
         ("commands", data::commands::tests()),
         ("outputs", data::outputs::tests()),
         ("diagnostics", data::diagnostics::tests()),
@@ -36,6 +38,7 @@ fn main() -> ExitCode {
 #[cfg(test)]
 mod data {
     pub(crate) mod certificates;
+    pub(crate) mod children;
     pub(crate) mod codes;
     pub(crate) mod commands;
     pub(crate) mod corpus;

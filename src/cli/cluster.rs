@@ -84,7 +84,7 @@ impl ClusterOptions {
         work: &mut Work<'_>,
     ) -> Result<(), Error> {
         if !self.is_given() {
-            supervisor::enforce(limits)?;
+            supervisor::enforce(limits);
             return session.each_input(inputs, &mut |session, input| work(session, input, None));
         }
         #[cfg(feature = "distributed")]

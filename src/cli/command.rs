@@ -16,6 +16,7 @@ use super::commands::{COMMANDS, check};
 use super::error::Error;
 use super::options::{self, GlobalOptions};
 use super::session::Session;
+use super::wildcards;
 use crate::languages::Languages;
 
 /// The arguments of a command.
@@ -150,6 +151,9 @@ impl Invocation {
         let word =
             command_position(&rest, languages).map(|at| rest.remove(at).to_string_lossy().into_owned());
         let command = word.as_deref().and_then(find).unwrap_or(&check::COMMAND);
+        if cfg!(windows) {
+            rest = with_wildcards_expanded(&rest, languages);
+        }
         Invocation { languages, command, word, rest }
     }
 
@@ -200,15 +204,38 @@ fn command_position(words: &[OsString], languages: Languages) -> Option<usize> {
         if ["--", "-h", "--help", "-V", "--version"].contains(&word) {
             return None;
         }
-        // An option has the same meaning in every command.
-        let takes_value = program.get_subcommands().flat_map(clap::Command::get_arguments).any(|option| {
-            let is_short = option.get_short().is_some_and(|short| word == format!("-{short}"));
-            let is_long = option.get_long().is_some_and(|long| word.strip_prefix("--") == Some(long));
-            (is_short || is_long) && option.get_action().takes_values()
-        });
-        position += 1 + usize::from(takes_value);
+        position += 1 + usize::from(takes_value(&program, word));
     }
     None
+}
+
+/// Whether `word` is an option whose value is the next word. An option has the same meaning in every command.
+fn takes_value(program: &clap::Command, word: &str) -> bool {
+    program.get_subcommands().flat_map(clap::Command::get_arguments).any(|option| {
+        let is_short = option.get_short().is_some_and(|short| word == format!("-{short}"));
+        let is_long = option.get_long().is_some_and(|long| word.strip_prefix("--") == Some(long));
+        (is_short || is_long) && option.get_action().takes_values()
+    })
+}
+
+/// Expands the wildcards in `words`, except in options and their values.
+fn with_wildcards_expanded(words: &[OsString], languages: Languages) -> Vec<OsString> {
+    let program = std::cell::LazyCell::new(|| definition(languages));
+    let is_value = |position: usize| {
+        let previous = words[..position].last().and_then(|word| word.to_str());
+        previous.is_some_and(|word| word.starts_with('-') && takes_value(&program, word))
+    };
+
+    let mut expanded = Vec::new();
+    for (position, word) in words.iter().enumerate() {
+        match word.to_str() {
+            Some(text) if wildcards::is_pattern(text) && !text.starts_with('-') && !is_value(position) => {
+                expanded.extend(wildcards::expand(text));
+            }
+            _ => expanded.push(word.clone()),
+        }
+    }
+    expanded
 }
 
 /// Returns the command of which `word` is probably a misspelling or a synonym.
@@ -217,4 +244,17 @@ pub(super) fn nearest_command(word: &str) -> Option<&'static str> {
     let commands = COMMANDS.iter().filter(|command| !command.is_hidden).map(|command| command.name);
     let near = nearest(word, commands.chain(["help"]).chain(CHECKING))?;
     Some(if CHECKING.contains(&near) { check::COMMAND.name } else { near })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wildcards_are_expanded_only_in_file_names() {
+        let words =
+            ["--quiet", "LICENSE-M*", "-p", "LICENSE-M*", "--error=*", "LICENSE-A?ACHE"].map(OsString::from);
+        let expected = ["--quiet", "LICENSE-MIT", "-p", "LICENSE-M*", "--error=*", "LICENSE-APACHE"];
+        assert_eq!(with_wildcards_expanded(&words, crate::languages::ALL), expected);
+    }
 }

@@ -13,6 +13,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::command::nearest_command;
 use super::error::{Error, Rejected};
+use super::wildcards;
 
 #[cfg(test)]
 mod tests;
@@ -110,7 +111,11 @@ pub(super) fn reject_stdin_twice<'a>(paths: impl IntoIterator<Item = &'a Path>) 
 fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
         io::ErrorKind::NotFound => missing(path, name),
-        io::ErrorKind::IsADirectory => "this is a folder; name the files in it".to_owned(),
+        io::ErrorKind::InvalidFilename if wildcards::is_pattern(name) => {
+            "no file matches this pattern".to_owned()
+        }
+        // Windows reports a folder as a lack of permission.
+        _ if path.is_dir() => "this is a folder; name the files in it".to_owned(),
         io::ErrorKind::NotADirectory => "every path component before a `/` must be a folder".to_owned(),
         io::ErrorKind::PermissionDenied => {
             "change the file's permissions, or use a copy that you can read".to_owned()
@@ -164,7 +169,7 @@ pub(super) fn unwritable(what: &str, path: &Path, error: &io::Error) -> Diagnost
     let help = match error.kind() {
         _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "create the folder first",
-        io::ErrorKind::IsADirectory => "this is a folder; name a file in it",
+        _ if path.is_dir() => "this is a folder; name a file in it",
         io::ErrorKind::StorageFull => "free some disk space, or write to another disk",
         _ => "choose a file in a writable folder",
     };

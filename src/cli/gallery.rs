@@ -1,6 +1,6 @@
 //! Collects the models for `serve` and `report` from a file, a folder or the built-in examples.
 
-use std::path::Path;
+use std::path::{MAIN_SEPARATOR, Path};
 
 use paramcheck_files::Mode;
 use paramcheck_interface::Failure;
@@ -67,10 +67,9 @@ fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected
                 Ok(source) if may_be_rust(&path, &source.text) => {}
                 Ok(source) => {
                     bytes += source.text.len();
-                    models.push(ModelText::new(
-                        files::name(path.strip_prefix(top).unwrap_or(&path)),
-                        source.text,
-                    ));
+                    // The page and the index separate folders by `/` on every system.
+                    let name = files::name(path.strip_prefix(top).unwrap_or(&path));
+                    models.push(ModelText::new(name.replace(MAIN_SEPARATOR, "/"), source.text));
                 }
                 Err(rejected) => {
                     skipped.push(format!("{}: {}", files::name(&path), rejected.diagnostic.message))

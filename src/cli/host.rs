@@ -23,11 +23,7 @@ impl Host for Machine {
     fn find(&self, names: &[&str]) -> Option<PathBuf> {
         let mut lists: Vec<_> =
             ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();
-        // A Python environment has the programs of its packages next to ours, even if it is not activated.
-        let own = std::env::current_exe().ok();
-        lists.extend(
-            own.as_deref().and_then(Path::parent).and_then(|folder| std::env::join_paths([folder]).ok()),
-        );
+        lists.extend(std::env::join_paths(environment_folders()));
 
         // Skip empty entries: they denote the current folder, which will be the scratch folder when the
         // verifier runs.
@@ -55,6 +51,20 @@ impl Host for Machine {
     ) -> Result<Box<dyn Session>, HostError> {
         Ok(Box::new(session::Pipes::start(program, arguments, memory)?))
     }
+}
+
+/// Returns the folders in which a Python environment that contains this program has the programs of other packages.
+/// They are not on the `PATH` unless the environment is activated.
+fn environment_folders() -> Vec<PathBuf> {
+    let Ok(program) = std::env::current_exe() else { return Vec::new() };
+    let Some(folder) = program.parent() else { return Vec::new() };
+
+    let mut folders = vec![folder.to_owned()];
+    // On Windows, the wheel of Z3 still installs it in `bin`.
+    if cfg!(windows) && folder.file_name().is_some_and(|name| name.eq_ignore_ascii_case("Scripts")) {
+        folders.push(folder.with_file_name("bin"));
+    }
+    folders
 }
 
 fn is_program(path: &Path) -> bool {

@@ -408,7 +408,7 @@ pub(super) struct Limits {
     #[arg(long, value_name = "SECONDS", value_parser = parse_seconds, help_heading = LIMITS)]
     #[arg(allow_negative_numbers = true)]
     pub time_limit: Option<Duration>,
-    /// Stop when memory use reaches this many MiB (Linux only); undecided properties are unknown
+    /// Stop when memory use reaches this many MiB; undecided properties are unknown
     #[arg(long, value_name = "MIB", value_parser = values::parse_mebibytes, help_heading = LIMITS)]
     #[arg(allow_negative_numbers = true)]
     pub memory_limit: Option<u64>,

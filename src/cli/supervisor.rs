@@ -12,6 +12,7 @@
 //! supervisor therefore also monitors virtual memory, and terminates the process while there is still room
 //! for it to double.
 
+pub(super) mod group;
 pub(super) mod leftovers;
 pub(super) mod memory;
 pub(super) mod progress;
@@ -31,7 +32,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use signal_hook::consts::{SIGINT, SIGTERM};
 
-use self::memory::{Resident, Virtual};
+use self::memory::Virtual;
 use super::error::Error;
 use super::exit::Exit;
 use super::files;
@@ -113,18 +114,9 @@ pub(super) fn start() -> Result<(), Error> {
 }
 
 /// Replaces the limits and restarts the clock.
-///
-/// # Errors
-/// The limits cannot be enforced on this system.
-pub(super) fn enforce(limits: Limits) -> Result<(), Error> {
-    if limits.memory_limit.is_some() && memory::resident().is_none() {
-        return Err(Error::usage(
-            "--memory-limit is not supported here: this system does not report memory use",
-        ));
-    }
+pub(super) fn enforce(limits: Limits) {
     let mut run = lock(&RUN);
     (run.limits, run.begin) = (limits, Instant::now());
-    Ok(())
 }
 
 /// Installs the signal handlers. No other thread may exist yet, because it could receive a signal too early.
@@ -151,7 +143,7 @@ fn register_flags() -> io::Result<()> {
             .try_for_each(|target| signal_hook::flag::register(signal, Arc::clone(target)).map(drop))
     };
     #[cfg(unix)]
-    if !is_ignored(signal_hook::consts::SIGHUP) {
+    if !ignores_hangup() {
         catch(signal_hook::consts::SIGHUP, terminate)?;
     }
     catch(SIGINT, ctrl_c)?;
@@ -159,13 +151,16 @@ fn register_flags() -> io::Result<()> {
     Ok(())
 }
 
-/// Whether this process was started with `signal` ignored, as by `nohup`.
+/// Whether this process may have been started with SIGHUP ignored, as by `nohup`.
 #[cfg(unix)]
-fn is_ignored(signal: i32) -> bool {
-    let Ok(status) = std::fs::read_to_string("/proc/self/status") else { return false };
+fn ignores_hangup() -> bool {
+    // Elsewhere, only `unsafe` code could ask. But `nohup` never leaves standard error on a terminal.
+    let Some(status) = memory::linux_file("/proc/self/status") else {
+        return !io::IsTerminal::is_terminal(&io::stderr());
+    };
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     let mask = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-    mask.is_some_and(|mask| mask >> (signal - 1) & 1 == 1)
+    mask.is_some_and(|mask| mask >> (signal_hook::consts::SIGHUP - 1) & 1 == 1)
 }
 
 /// Whether SIGINT, SIGTERM or SIGHUP was received.
@@ -198,7 +193,7 @@ pub(super) fn memory_limit() -> Option<u64> {
 
 /// Returns the number of bytes that a search may still allocate.
 pub(super) fn memory_left() -> Option<u64> {
-    Some(memory_limit()?.saturating_sub(memory::resident()?))
+    Some(memory_limit()?.saturating_sub(memory::resident()))
 }
 
 /// Issues a budget with the command's limits. The supervisor stops only the most recently issued budget.
@@ -214,7 +209,7 @@ pub(super) fn budget() -> Budget {
         ..Budget::default()
     };
     // Exhausted memory and the loss of a cluster process also stop all later searches.
-    if run.limits.memory_bytes().is_some_and(|limit| memory::resident() >= Some(limit)) {
+    if run.limits.memory_bytes().is_some_and(|limit| memory::resident() >= limit) {
         budget.switch.stop(Stop::Memory);
     }
     if run.budget.switch.reason() == Some(Stop::Lost) {
@@ -403,9 +398,9 @@ fn supervise() {
         let now = Instant::now();
         first_signal = first_signal.or(is_interrupted().then_some(now));
         ctrl_c_count += u32::from(SIGNALS.ctrl_c.swap(false, Ordering::SeqCst));
-        // Unknown memory use counts as zero. In that case, `enforce` has already rejected `--memory-limit`.
         let memory_limit = memory_limit();
-        let Resident { total: resident, mapped } = Resident::now().unwrap_or_default();
+        let resident = memory::resident();
+        let mapped = memory::mapped();
         let virtual_memory = Virtual::now();
         let run = lock(&RUN);
         let usage = Usage {

@@ -39,7 +39,7 @@ pub(super) fn run(
         let result = work(&mut round);
         round.recover(result)?;
         round.finish()?;
-        supervisor::enforce(Limits::default())?;
+        supervisor::enforce(Limits::default());
         if std::mem::replace(&mut is_first, false) {
             let names = itertools::join(paths.iter().map(|path| files::name(path)), ", ");
             session

@@ -1,7 +1,7 @@
-//! The toy language's program and `paramcheck-certify`, always built from the current sources.
+//! The toy language's program, `paramcheck-certify` and the children that misbehave, always built from the current sources.
 //!
-//! Before a test, cargo rebuilds only the binaries of the test's own package. So both programs are compiled into this
-//! one, which acts as either if its file has that name.
+//! Before a test, cargo rebuilds only the binaries of the test's own package. So these programs are compiled into this
+//! one, which acts as one of them if its file has that name.
 
 use std::env::consts::EXE_SUFFIX;
 use std::path::PathBuf;
@@ -13,12 +13,16 @@ use crate::common::program::folder;
 
 pub(super) static CERTIFY: LazyLock<PathBuf> = LazyLock::new(|| link_as("paramcheck-certify"));
 pub(super) static TOY: LazyLock<PathBuf> = LazyLock::new(|| link_as("toy"));
+pub(super) static SOLVER: LazyLock<PathBuf> = LazyLock::new(|| link_as("z3"));
+pub(super) static FAILING_WORKERS: LazyLock<PathBuf> = LazyLock::new(|| link_as("failing-workers"));
 
 /// Returns the `main` of the program under whose name this one was started, if any.
 pub(crate) fn requested() -> Option<fn() -> ExitCode> {
     match env::current_exe().unwrap().file_stem()?.to_str()? {
         "paramcheck-certify" => Some(paramcheck_rewriting_certificate::program::main),
         "toy" => Some(crate::toy::main),
+        "z3" => Some(super::children::solver),
+        "failing-workers" => Some(super::children::failing_workers),
         _ => None,
     }
 }

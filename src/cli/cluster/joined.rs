@@ -99,7 +99,7 @@ pub(super) fn run(
             return Ok(());
         }
     };
-    supervisor::enforce(limits)?;
+    supervisor::enforce(limits);
     let mut position = 0;
     session.each_input(inputs, &mut |session, input| {
         let result = work(session, input, Some(&ForInput { cluster: &dataflow, position }));

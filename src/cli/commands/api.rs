@@ -54,7 +54,7 @@ impl Run for Arguments {
         supervisor::enforce(Limits {
             time_limit: self.limits.time_limit.or(Some(TIME_LIMIT)),
             memory_limit: self.limits.memory_limit.or(Some(DEFAULT_MEBIBYTES)),
-        })?;
+        });
         let result = read().and_then(|request| {
             if std::env::var_os(ATTACHED).is_some() {
                 end_with_input();

@@ -40,7 +40,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         session.present(self.presentation);
         let (assignments, paths): (Vec<_>, Vec<_>) =
             self.words.iter().cloned().partition(|word| is_assignment(word));

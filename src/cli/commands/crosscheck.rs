@@ -74,7 +74,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         session.present(self.presentation);
         let inputs = self.models.inputs(session.languages)?;
         session.each_input(&inputs, &mut |session, input| self.compare(session, input))

@@ -46,7 +46,7 @@ const FORMATS: &str = if cfg!(feature = "png") {
 
 Examples:
   paramcheck draw ring.rs -o node.svg
-  paramcheck draw ring.rs --size 6 --marking 'Node#1=busy'
+  paramcheck draw ring.rs --size 6 --marking \"Node#1=busy\"
   paramcheck draw ring.rs --trace trace.json
   paramcheck draw ring.rs --trace trace.json --step 2
   paramcheck draw ring.rs --what proof -p two_tokens
@@ -80,7 +80,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         let input = self.model.single(session)?;
         let Destination { format, output } = &self.destination;
         let default = if output.as_deref().is_some_and(|path| PNG.matches(path)) { PNG } else { SVG };

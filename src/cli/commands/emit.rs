@@ -54,7 +54,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         let input = self.model.single(session)?;
         let Destination { format, output } = &self.destination;
         let format = match (format, output) {

@@ -24,7 +24,7 @@ pub(super) const COMMAND: Command =
 #[command(after_help = "Examples:
   paramcheck instances ring.rs --max-size 6
   paramcheck instances ring.rs --size 20 --limit 0                only count them
-  paramcheck instances ring.rs --tree 'Ring.1(Chain.2(Chain.1))'  components and interactions")]
+  paramcheck instances ring.rs --tree \"Ring.1(Chain.2(Chain.1))\"  components and interactions")]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,
@@ -40,7 +40,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         session.present(self.presentation);
         let input = self.model.single(session)?;
         let subject = Subject::load(session, &input)?;

@@ -15,7 +15,7 @@ use crate::cli::command::{Command, Run};
 use crate::cli::error::Error;
 use crate::cli::options::Limits;
 use crate::cli::session::Session;
-use crate::cli::supervisor::memory::{self, Resident};
+use crate::cli::supervisor::memory;
 
 pub(super) const COMMAND: Command = Command::new::<Server>("lsp", "Run the language server for an editor");
 
@@ -24,8 +24,8 @@ static MEMORY_LIMIT: OnceLock<Option<u64>> = OnceLock::new();
 
 /// Returns the number of bytes that the server may still use for documents and results.
 fn memory_left() -> Option<u64> {
-    let Resident { total, mapped } = Resident::now()?;
-    Some((*MEMORY_LIMIT.get()?)?.saturating_sub(total.saturating_sub(mapped)))
+    let data = memory::resident().saturating_sub(memory::mapped());
+    Some((*MEMORY_LIMIT.get()?)?.saturating_sub(data))
 }
 
 #[derive(Args)]

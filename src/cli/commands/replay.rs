@@ -51,7 +51,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         session.present(self.presentation);
         let Some((path, model @ [_, ..])) = self.words.split_last() else {
             return Err(Error::usage("name the model, followed by the trace"));

@@ -69,7 +69,7 @@ impl Run for Arguments {
         let verdicts = Verdicts::default();
         let shared = verdicts.clone();
         supervisor::on_overrun(move |stop| shared.abandon(stop));
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         match self.write(session, &verdicts) {
             Err(Error::Failure(Failure::Stopped(stop))) => {
                 let _atomically = io::stdout().lock();

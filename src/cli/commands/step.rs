@@ -56,7 +56,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         let input = self.model.single(session)?;
         if files::is_stdin(&input.path) || self.trace.trace.as_deref().is_some_and(files::is_stdin) {
             return Err(Error::usage(

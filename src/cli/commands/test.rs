@@ -66,7 +66,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::enforce(self.limits)?;
+        supervisor::enforce(self.limits);
         session.present(self.presentation);
         Format { name: "JUnit XML", extensions: &["xml"] }.check_option(
             "--junit",

@@ -1,8 +1,8 @@
 //! Runs a child process with limits on time, memory and output, and cleans up after it.
 //!
-//! The child leads its own process group. The whole group is killed when the job ends, whether the child
+//! The child leads its own [`Group`]. The whole group is killed when the job ends, whether the child
 //! exits, a limit is reached, a signal arrives or this thread panics. A process that leaves the group is
-//! neither killed nor waited for. Outside Unix, only the child itself is killed.
+//! neither killed nor waited for.
 
 use std::io::Read;
 use std::path::Path;
@@ -15,21 +15,22 @@ use std::time::{Duration, Instant};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::host::{Finished, HostError};
 
+use crate::cli::supervisor::group::Group;
 use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
-use crate::cli::supervisor::memory::number_in;
 
 /// The maximum number of bytes that a child may write to a stream.
 pub(super) const MAX_OUTPUT: usize = 64 << 20;
 /// The initial and the maximum interval between polls. Most jobs are short.
 const MIN_POLL: Duration = Duration::from_millis(1);
 pub(super) const MAX_POLL: Duration = Duration::from_millis(10);
-/// The interval between measurements of memory. Each reads a file for every process on the machine.
+/// The interval between measurements of memory. Each lists all processes of the machine.
 const MEMORY_POLL: Duration = Duration::from_millis(200);
 
 /// A running child. Dropping it kills its whole process group.
 pub(super) struct Running {
     pub(super) process: Child,
-    group: Option<Registration>,
+    group: Arc<Group>,
+    removal: Option<Registration>,
     /// The limit on the memory of the group, and its peak so far, in bytes.
     max_memory: Option<u64>,
     peak_memory: Option<u64>,
@@ -41,17 +42,20 @@ impl Running {
     pub(super) fn start(command: &mut Command, max_memory: Option<u64>) -> Result<Running, HostError> {
         // Messages are then in English.
         command.env("LC_ALL", "C").stdout(Stdio::piped());
-        #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(command, 0);
 
-        match leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id())) {
-            Ok((process, group)) => {
-                Ok(Running { process, group: Some(group), max_memory, peak_memory: None, measured_at: None })
-            }
-            Err(error) => {
-                Err(HostError::Failed(format!("cannot run {}: {error}", command.get_program().display())))
-            }
-        }
+        let spawn = || Group::spawn(command).map(|(process, group)| (process, Arc::new(group)));
+        let registered = leftovers::register(spawn, |(_, group)| Leftover::Processes(Arc::clone(group)));
+        let ((process, group), removal) = registered.map_err(|error| {
+            HostError::Failed(format!("cannot run {}: {error}", command.get_program().display()))
+        })?;
+        Ok(Running {
+            process,
+            group,
+            removal: Some(removal),
+            max_memory,
+            peak_memory: None,
+            measured_at: None,
+        })
     }
 
     /// Returns the exit status, if the child has ended.
@@ -62,7 +66,7 @@ impl Running {
     /// Fails if the group has reached its limit on memory, as far as is known.
     pub(super) fn check_memory(&mut self) -> Result<(), HostError> {
         if self.measured_at.is_none_or(|time| time.elapsed() >= MEMORY_POLL) {
-            self.peak_memory = self.peak_memory.max(memory_of_group(self.process.id()));
+            self.peak_memory = self.peak_memory.max(self.group.resident());
             self.measured_at = Some(Instant::now());
         }
 
@@ -76,7 +80,7 @@ impl Running {
 impl Drop for Running {
     fn drop(&mut self) {
         // Kill the group first: its id may be reused once the leader has been reaped.
-        self.group = None;
+        self.removal = None;
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
@@ -171,32 +175,4 @@ fn read_in_background(
         let _ = send.send(bytes);
     });
     receive
-}
-
-/// Returns the total resident memory of a process group in bytes, if the system reports it.
-fn memory_of_group(group: u32) -> Option<u64> {
-    let entries = std::fs::read_dir("/proc").ok()?;
-    let mut total = None;
-    for entry in entries.flatten() {
-        let name = entry.file_name();
-        if !name.to_str().is_some_and(|name| name.bytes().all(|byte| byte.is_ascii_digit())) {
-            continue;
-        }
-        if let Some(kilobytes) = memory_in_group(&entry.path(), group) {
-            *total.get_or_insert(0) += kilobytes * 1024;
-        }
-    }
-    total
-}
-
-/// Returns the resident memory of `process` in kB, if it belongs to `group`.
-fn memory_in_group(process: &Path, group: u32) -> Option<u64> {
-    // The format is PID (NAME) STATE PARENT GROUP …, and NAME may contain any character.
-    let stat = std::fs::read_to_string(process.join("stat")).ok()?;
-    let process_group = stat.rsplit_once(')')?.1.split_whitespace().nth(2)?;
-    if process_group.parse() != Ok(group) {
-        return None;
-    }
-    let status = std::fs::read_to_string(process.join("status")).ok()?;
-    number_in(&status, "VmRSS:")
 }

@@ -4,48 +4,54 @@
 //! destructors, so they are also registered here.
 
 use std::io;
-use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
+use super::group::Group;
 use super::lock;
 
 /// A resource that the operating system does not release when the process exits.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub(in crate::cli) enum Leftover {
-    /// A process group, by the id of its leader.
-    ProcessGroup(u32),
+    /// A child process with its descendants.
+    Processes(Arc<Group>),
     /// A folder with its contents.
     Folder(PathBuf),
 }
 
-static ALL: Mutex<Vec<Leftover>> = Mutex::new(Vec::new());
+static ALL: Mutex<Vec<Arc<Leftover>>> = Mutex::new(Vec::new());
 
 impl Leftover {
     /// Kills or deletes the resource. Errors are ignored: either it is already gone, or nothing more can be
     /// done.
     fn remove(&self) {
         match self {
-            #[cfg(not(unix))]
-            Leftover::ProcessGroup(_) => {}
-            #[cfg(unix)]
-            Leftover::ProcessGroup(leader) => {
-                if let Some(group) = i32::try_from(*leader).ok().and_then(rustix::process::Pid::from_raw) {
-                    let _ = rustix::process::kill_process_group(group, rustix::process::Signal::KILL);
-                }
-            }
-            Leftover::Folder(path) => drop(std::fs::remove_dir_all(path)),
+            Leftover::Processes(group) => group.kill(),
+            Leftover::Folder(path) => remove_folder(path),
         }
     }
 }
 
+/// Deletes a folder. Windows keeps it while a process works in it, and a killed process takes a moment to end.
+fn remove_folder(path: &Path) {
+    const MAX_ATTEMPTS: usize = 10;
+    for _ in 0..MAX_ATTEMPTS {
+        if std::fs::remove_dir_all(path).is_ok() || !path.exists() {
+            return;
+        }
+        std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
 /// A guard that removes a [`Leftover`] when dropped.
-pub(in crate::cli) struct Registration(Leftover);
+pub(in crate::cli) struct Registration(Arc<Leftover>);
 
 impl Drop for Registration {
     fn drop(&mut self) {
         let mut all = lock(&ALL);
         self.0.remove();
-        all.retain(|other| *other != self.0);
+        all.retain(|other| !Arc::ptr_eq(other, &self.0));
     }
 }
 
@@ -59,15 +65,17 @@ pub(in crate::cli) fn register<T>(
 ) -> io::Result<(T, Registration)> {
     let mut all = lock(&ALL);
     let resource = create()?;
-    let leftover = describe(&resource);
-    all.push(leftover.clone());
+    let leftover = Arc::new(describe(&resource));
+    all.push(Arc::clone(&leftover));
     Ok((resource, Registration(leftover)))
 }
 
 /// Removes all resources in reverse order of creation, so a child is killed before its folder is deleted.
 /// Nothing can be registered while the returned lock is held.
-pub(in crate::cli) fn remove_all() -> MutexGuard<'static, Vec<Leftover>> {
+pub(in crate::cli) fn remove_all() -> MutexGuard<'static, Vec<Arc<Leftover>>> {
     let all = lock(&ALL);
-    all.iter().rev().for_each(Leftover::remove);
+    for leftover in all.iter().rev() {
+        leftover.remove();
+    }
     all
 }

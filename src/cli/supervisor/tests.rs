@@ -72,10 +72,9 @@ fn mapped_code_alone_does_not_terminate_the_process() {
     assert_eq!(usage(30 * MIB).action(), Action::End(Stop::Memory));
 }
 
-#[cfg(target_os = "linux")]
 #[test]
 fn there_is_a_default_memory_limit() {
-    assert!(memory::default_limit().unwrap() > memory::resident().unwrap());
+    assert!(memory::default_limit().unwrap() > memory::resident());
 }
 
 #[test]

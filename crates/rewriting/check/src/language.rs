@@ -84,7 +84,7 @@ static INFO: Info = Info {
             name: "ring.rws --error deadlock --why",
             help: "Prove deadlock freedom and explain the proof",
         },
-        Choice { name: "ring.rws --error 'two = #busy >= 2'", help: "Check a new error condition" },
+        Choice { name: "ring.rws --error \"two = #busy >= 2\"", help: "Check a new error condition" },
         Choice { name: "ring.rws --size 2..8", help: "Check the instances with 2 to 8 components" },
     ],
     ..Info::EMPTY

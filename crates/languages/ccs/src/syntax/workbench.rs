@@ -251,6 +251,6 @@ pub(crate) fn skipped_commands(text: &str, comments: &[Comment]) -> Option<Diagn
         0 => "this Workbench command is skipped".to_owned(),
         more => format!("this Workbench command and {more} more are skipped"),
     };
-    let help = "give a property instead, as in `-p 'P ~~ Q'` for `eq(P, Q)`, or `-p 'P |= <a>tt'`";
+    let help = "give a property instead, as in `-p \"P ~~ Q\"` for `eq(P, Q)`, or `-p \"P |= <a>tt\"`";
     Some(Diagnostic::new(&SKIPPED_COMMAND, message, first.span, "").help(help))
 }

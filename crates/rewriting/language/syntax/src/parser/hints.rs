@@ -41,7 +41,7 @@ const CONSTRUCTS: [(&str, &str); 16] = [
          constrains the initial values",
     ),
     ("system", SHAPES),
-    ("ltl", "write a `live` item, or check LTL for selected sizes: `-p 'p = G F #busy >= 1' --size 3`"),
+    ("ltl", "write a `live` item, or check LTL for selected sizes: `-p \"p = G F #busy >= 1\" --size 3`"),
     ("import include extends", "a model is a single file; select its variants with `const`"),
     ("reachable", "declare `error NAME = …;`, whose counterexample reaches such a state"),
     (

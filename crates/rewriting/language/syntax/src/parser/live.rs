@@ -342,7 +342,7 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
         }
         "eventually" if next.word() == "always" => {
             "write `always eventually some t` if that suffices; otherwise check an LTL property for selected \
-             sizes: `--property 'p = F G #t >= 1' --size 3`"
+             sizes: `--property \"p = F G #t >= 1\" --size 3`"
         }
         "eventually" | "F" | "AF" => {
             "write `eventually some t` if some component must reach `t`, or `s ~> t` if \
