@@ -1,7 +1,7 @@
 //! The keywords and symbols of LAbS.
 //!
 //! Few words are reserved. The words that start sections and modalities are ordinary names elsewhere, so a
-//! variable may be called `agent`.
+//! variable may be called `agent`. The thesis also has a variable `count`.
 
 use paramcheck_text::define_spellings;
 use paramcheck_text::reading::{self, Codes, Comments, Vocabulary};
@@ -84,7 +84,6 @@ define_spellings! {
         Where = "where",
         Forall = "forall",
         Exists = "exists",
-        Count = "count",
         Skip = "Skip",
         Nil = "Nil",
     }

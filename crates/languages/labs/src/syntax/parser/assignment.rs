@@ -215,9 +215,10 @@ fn values(mut input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Expr>> {
 
 /// Parses the right-hand side of a single local, which may be a condition.
 fn truth(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Expr>> {
-    let (input, value) = match input.kind() {
-        TokenKind::Keyword(Keyword::Count) => quantifier::count(input, scope)?,
-        _ => quantifier::formula(input, scope)?,
+    let (input, value) = if quantifier::at_count(input) {
+        quantifier::count(input, scope)?
+    } else {
+        quantifier::formula(input, scope)?
     };
     if !input.at(Symbol::Comma) || starts_new_process(input.advance()) {
         return Ok((input, vec![value]));

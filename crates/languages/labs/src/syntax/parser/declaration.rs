@@ -10,7 +10,7 @@ use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
 
 const CONSTANT: fn() -> Scope = || Scope::new(Context::Constant);
 
-/// The help for a missing or wrong separator between declarations.
+/// The help for a missing separator between declarations.
 const BY_SEMICOLON: &str = "declarations are separated by semicolons: `x: 0; y: 1`";
 
 /// Whether a variable, rather than a section or a part of one, starts at `input`.
@@ -19,7 +19,7 @@ fn at_variable(input: Input<'_>) -> bool {
     input.at_form(Form::Lowercase) && !is_link && !input.begins_part() && !input.begins_section()
 }
 
-/// Parses `x: 0; y: 0..5`.
+/// Parses `x: 0; y: 0..5`. The TOSEM and ISoLA papers separate declarations by commas.
 pub(crate) fn declarations(mut input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
     let mut declarations = Vec::new();
     loop {
@@ -32,18 +32,11 @@ pub(crate) fn declarations(mut input: Input<'_>) -> ParseResult<'_, Vec<Declarat
         let (rest, initial) = initial(rest)?;
         declarations.push(Declaration { variable, initial });
         let next = rest.advance();
-        if rest.at(Symbol::Semicolon) {
+        if rest.at(Symbol::Semicolon) || rest.at(Symbol::Comma) {
             if !at_variable(next) && next.kind() != TokenKind::Junk {
                 rest.report(extra_separator(rest));
                 return Ok((next, declarations));
             }
-            input = next;
-        } else if rest.at(Symbol::Comma) {
-            if !at_variable(next) {
-                rest.report(extra_separator(rest));
-                return Ok((next, declarations));
-            }
-            rest.report(wrong_separator(rest, ';', BY_SEMICOLON));
             input = next;
         } else if at_variable(rest)
             && (rest.is_ahead(1, Symbol::Colon) || rest.is_ahead(1, Symbol::LeftBracket))

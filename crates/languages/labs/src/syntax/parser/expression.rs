@@ -253,6 +253,7 @@ fn operand<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, 
             input.report(input.misspelled(&codes::WRONG_OPERATOR, "!"));
             negated(input, scope, least)
         }
+        TokenKind::Name if quantifier::at_count(input) => input.fail(quantifier::misplaced(input, scope)),
         _ => atom(input, scope),
     }
 }
@@ -310,7 +311,7 @@ fn parenthesized(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let scope = Scope { is_atom: false, ..scope };
     let at = input.advance();
     let scope = scope.deeper(input)?;
-    let is_count = scope.context == Context::Property && at.at_keyword(Keyword::Count);
+    let is_count = scope.context == Context::Property && quantifier::at_count(at);
     let (rest, inner) = if is_count { count(at, scope)? } else { binary(at, scope, Level::Logic)? };
     let (rest, ()) = rest.close(open, Symbol::RightParen)?;
     Ok((rest, above(rest.span_from(open), inner, ExprKind::Parenthesized)))
@@ -388,7 +389,7 @@ fn word(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_, Sub
         Keyword::Id => identity(input, scope),
         Keyword::Abs | Keyword::Min | Keyword::Max => extremes(input, scope, keyword),
         Keyword::If => choice(input, scope),
-        Keyword::Forall | Keyword::Exists | Keyword::Count => input.fail(quantifier::misplaced(input, scope)),
+        Keyword::Forall | Keyword::Exists => input.fail(quantifier::misplaced(input, scope)),
         Keyword::Pick => input.fail(misplaced_pick(input.peek().span)),
         Keyword::Undef => input.fail(misplaced_undef(input.peek().span)),
         _ => input.expected("an expression"),

@@ -5,6 +5,7 @@
 //! followed by an expression operator, `->` or `=>`.
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
 use paramcheck_text::reading::operators::{Next, Start, operators};
 use paramcheck_text::source::Span;
 
@@ -96,11 +97,11 @@ fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
             Ok((rest, Process { span: rest.span_from(span), kind }))
         }
         TokenKind::Name if input.at_form(Form::Uppercase) => {
-            let ident = super::input::name(input, Form::Uppercase, "a process")?.1;
+            super::input::name(input, Form::Uppercase, "a process")?;
             if rest.at(Symbol::Arrow) || rest.at(Symbol::DoubleArrow) {
                 return input.fail(wrong_name(input, Form::Lowercase, "a variable"));
             }
-            Ok((rest, Process { span, kind: ProcessKind::Call(ident) }))
+            Ok((rest, Process { span, kind: ProcessKind::Call(process_name(input)) }))
         }
         TokenKind::Name if input.at_form(Form::Lowercase) && is_over(rest) => lowercase_process(input),
         TokenKind::Name | TokenKind::Number | TokenKind::Keyword(_) => guarded(input, scope),
@@ -229,4 +230,13 @@ fn assigned(input: Input<'_>, guard: Expr) -> Result<Process, Expr> {
         }
         kind => Err(Expr { span, kind }),
     }
+}
+
+/// Returns the next token as the name of a process. The thesis spells `Behavior` as `Behaviour`.
+pub(super) fn process_name(input: Input<'_>) -> Ident {
+    let mut name = input.ident();
+    if name.text == "Behaviour" {
+        name.text = "Behavior".to_owned();
+    }
+    name
 }

@@ -8,7 +8,7 @@ use super::expression::{Context, Scope, condition};
 use super::input::{Form, Input, LabsInput, MAX_DEPTH, ParseResult, name, too_deep};
 use crate::syntax::ast::{Expr, ExprKind, Quantifier};
 use crate::syntax::codes::syntax as codes;
-use crate::syntax::vocabulary::{Keyword, Symbol};
+use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
 
 /// Parses a condition with leading quantifiers: `qpred` in the grammar.
 pub(crate) fn formula(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
@@ -38,6 +38,13 @@ pub(crate) fn quantified<'a>(
     }
     let span = input.span_from(start);
     Ok((input, Expr { span, kind: ExprKind::Quantified(quantifiers, Box::new(body)) }))
+}
+
+/// Whether `count Kind x` or the mistake `count x,` comes next. Otherwise `count` is the name of a variable.
+pub(super) fn at_count(input: Input<'_>) -> bool {
+    input.at_word("count")
+        && input.peek_at(1).kind == TokenKind::Name
+        && (input.peek_at(2).kind == TokenKind::Name || input.is_ahead(2, Symbol::Comma))
 }
 
 /// Parses `count Kind x, φ`.
@@ -79,9 +86,9 @@ pub(crate) fn misplaced(input: Input<'_>, scope: Scope) -> Diagnostic {
     let found = input.found();
     let diagnostic =
         |message: String, help: &str| input.diagnose(&codes::MALFORMED_QUANTIFIER, message, "").help(help);
-    if input.at_keyword(Keyword::Count) && scope.context == Context::Property {
+    if at_count(input) && scope.context == Context::Property {
         return diagnostic(format!("{found} needs parentheses here"), "write `(count Kind x, …) >= 2`");
-    } else if input.at_keyword(Keyword::Count) {
+    } else if at_count(input) {
         return diagnostic(
             format!("{found} is only allowed after `:=`, in assumptions and in properties"),
             "assign the count to a local first: `{ n := count Kind x, …; … }`",

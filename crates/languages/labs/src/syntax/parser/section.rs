@@ -11,7 +11,7 @@ use super::input::{
     Form, Input, LabsInput, PARTS, ParseResult, SECTIONS, defining, extra_separator, name, wrong_name,
     wrong_separator,
 };
-use super::process::process;
+use super::process::{process, process_name};
 use super::property::{assumption, property};
 use crate::syntax::ast::{
     AgentSection, AssumeSection, CheckSection, Definition, Section, StigmergySection, SystemSection,
@@ -343,10 +343,7 @@ fn definition(input: Input<'_>) -> ParseResult<'_, [Definition; 1]> {
         input.report(wrong_name(input, Form::Uppercase, "a process"));
     }
     let rest = input.advance();
-    let mut name = input.ident();
-    if name.text == "Behaviour" {
-        name.text = "Behavior".to_owned();
-    }
+    let name = process_name(input);
     let (rest, ()) = defining(rest, Symbol::Equal, &[Symbol::Colon, Symbol::ToLocal], HELP)?;
     let (rest, body) = process(rest, Scope::new(Context::Process))?;
     Ok((rest, [Definition { name, body }]))

@@ -55,7 +55,7 @@ fn syntax_errors_are_reported_on_the_right_line() {
     // The other models in the folder have semantic errors only.
     let right = [
         ("chained.labs", "E0616", 2),
-        ("comma-interface.labs", "E0612", 2),
+        ("comma-tuples.labs", "E0612", 2),
         ("local-outside.labs", "E0619", 2),
         ("not-comparison.labs", "E0617", 2),
         ("single-bar.labs", "E0615", 2),

@@ -7,7 +7,7 @@ use paramcheck_text::source::Span;
 
 use super::context::Context;
 use super::names::{Global, Names};
-use super::scope::constant;
+use super::scope::{constant, is_current_channel};
 use super::spec::{Bound, InstanceRef, constant_of, identity, instance_ref, no_value};
 use super::value::{Lowering, Scope, Value};
 use crate::syntax::ast::{Expr, ExprKind, Level, Operator, Word};
@@ -223,6 +223,9 @@ impl Scope for ObservationLowering<'_, '_> {
                 return Some(Value::atom(MessageAtom::Message(id), self.system.messages.get(id)?.ty));
             }
             (Some(Global::Property(_)), _) => return self.property(context, name, span),
+            (None, _) if is_current_channel(self.system, name) => {
+                return self.word(context, Word::Chan, span);
+            }
             (None, "supplier") => MessageAtom::Supplier,
             (None, "producer") => MessageAtom::Producer,
             (None, "initiator") => MessageAtom::Initiator,

@@ -14,6 +14,7 @@ use super::value::{Scope, Value};
 use crate::syntax::ast::{Expr, Word};
 use crate::syntax::codes::meaning as codes;
 use crate::syntax::model::{AgentId, Atom, MessageId, System, Term, Type};
+use crate::syntax::vocabulary::Syntax;
 
 /// The message variables that an expression may read.
 #[derive(Clone, Copy)]
@@ -112,6 +113,7 @@ impl Scope for ModelScope<'_, '_> {
                 self.misplaced(context, &format!("`{name}`, {},", other.what()), span);
                 None
             }
+            None if is_current_channel(self.system, name) => self.word(context, Word::Chan, span),
             None => {
                 self.unknown(context, name, span);
                 None
@@ -155,6 +157,11 @@ impl Scope for ModelScope<'_, '_> {
     fn other(&self, _: &mut Context<'_>, expr: &Expr) {
         assert!(misplaced::what(&expr.kind).is_some(), "only misplaced operators lack a value");
     }
+}
+
+/// Whether a name that is not declared denotes the channel of the message, as `ch` does in Section 3 of the article.
+pub(super) fn is_current_channel(system: &System, name: &str) -> bool {
+    name == "ch" && system.syntax == Syntax::Article
 }
 
 pub(super) fn constant<A>(position: usize, ty: Type) -> Value<A> {

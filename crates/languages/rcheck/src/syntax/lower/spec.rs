@@ -496,7 +496,7 @@ pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, sp
     match (owner, nearest(name, known)) {
         (Some(owner), _) => diagnostic.help(format!("name the instance: `{}-{name}`", owner.name.text)),
         // The article's formulas write `ch` for the channel.
-        (None, _) if name == "ch" => diagnostic.help("write `chan`, or `channel` in the article's syntax"),
+        (None, _) if name == "ch" => diagnostic.help("write `chan`, in an observation"),
         (None, Some(near)) => diagnostic.help(suggestion(near)),
         (None, None) => diagnostic,
     }

@@ -72,10 +72,8 @@ fn header(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     let words = [input.peek().span, input.peek_at(2).span];
     let span = words[0].to(words[1]);
     let word = input.word();
-    match (word, input.is_article()) {
-        ("communication", false) => input.report_other_syntax(span, "`property-variables`"),
-        ("property", true) => input.report_other_syntax(span, "`communication-variables`"),
-        _ => {}
+    if word == "communication" && !input.is_article() {
+        input.report_other_syntax(span, "`property-variables`");
     }
     let rest = input.advance().advance().advance();
     let (rest, ()) = sign(rest, Symbol::Colon, &[Symbol::Assign, Symbol::Equal])?;
@@ -169,15 +167,13 @@ fn system<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
         let (after, instance) = instance(rest, names)?;
         instances.push(instance);
         rest = after;
-        let right = if rest.is_article() { Symbol::Bar } else { Symbol::DoubleBar };
         if rest.at(Symbol::Bar) || rest.at(Symbol::DoubleBar) {
-            if !rest.at(right) {
-                let right = if rest.is_article() { "`|`" } else { "`||`" };
-                rest.report_other_syntax(rest.peek().span, &format!("{right} between instances"));
+            if rest.at(Symbol::Bar) && !rest.is_article() {
+                rest.report_other_syntax(rest.peek().span, "`||` between instances");
             }
             rest = rest.advance();
         } else if rest.at(Symbol::Comma) {
-            let (after, ()) = sign(rest, right, &[Symbol::Comma])?;
+            let (after, ()) = sign(rest, Symbol::DoubleBar, &[Symbol::Comma])?;
             rest = after;
         } else {
             let rest = rest.skip(Symbol::Semicolon);

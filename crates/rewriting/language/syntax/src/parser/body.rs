@@ -3,7 +3,7 @@
 use nom::Parser;
 use nom::combinator::cut;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::{Ident, shortened};
+use paramcheck_text::reading::{Ident, lex, shortened};
 use paramcheck_text::source::Span;
 
 use super::input::{Input, ParseResult, arguments, keyword, name, names, symbol};
@@ -39,7 +39,9 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
     loop {
         let (found, is_late) = match input.kind() {
             TokenKind::Keyword(Keyword::New) => (Stage::Binders, stage > Stage::Binders),
-            TokenKind::Name if stage == Stage::Binders && is_glued_binder(input) => (Stage::Binders, false),
+            TokenKind::Name if stage == Stage::Binders && glued_variable(input).is_some() => {
+                (Stage::Binders, false)
+            }
             TokenKind::Name if is_foreign_binder(input) => {
                 return input.fail(foreign_binder(input));
             }
@@ -116,11 +118,20 @@ fn out_of_order(input: Input<'_>, found: Stage, stage: Stage) -> Diagnostic {
     input.diagnose(&codes::BODY_ORDER, message, "").help(help)
 }
 
-/// Whether the next token is `νy`, a mistake for `ν y`.
-fn is_glued_binder(input: Input<'_>) -> bool {
-    input.word().strip_prefix('ν').is_some_and(|name| !name.is_empty())
-        && !input.is_ahead(1, Symbol::LeftParen)
-        && !input.is_ahead(1, Symbol::LeftBracket)
+/// Returns the variable if the next token is a binder without a space, as in `νy`. The lexer reads that as one name.
+fn glued_variable(input: Input<'_>) -> Option<Ident> {
+    if input.is_ahead(1, Symbol::LeftParen) || input.is_ahead(1, Symbol::LeftBracket) {
+        return None;
+    }
+
+    let text = input.word().strip_prefix(['ν', '\u{1d708}'])?;
+    let first = *lex(input.language(), text).tokens.first()?;
+    if first.kind != TokenKind::Name || first.text(text) != text {
+        return None;
+    }
+
+    let end = input.peek().span.end;
+    Some(Ident { text: text.to_owned(), span: Span { start: end - text.len(), end } })
 }
 
 /// Whether the next token is a binder from another language, such as `exists`. A binder is followed by a
@@ -151,31 +162,29 @@ fn loop_in_rule(input: Input<'_>) -> Diagnostic {
     )
 }
 
-/// Parses `new x, y .`, or several binders in a row (`ν x ν y .`).
+/// Parses `new x, y .`, or several binders in a row (`νx νy .`).
 fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     let mut fresh = Vec::new();
     let mut input = input;
     let start = input.peek().span;
-    while input.at_keyword(Keyword::New) || is_glued_binder(input) {
-        if input.at_keyword(Keyword::New) {
-            let (rest, list) = cut(names("a variable")).parse(input.advance())?;
-            fresh.extend(list);
-            input = rest;
-        } else {
-            let token = input.peek();
-            let text = input.text_of(token).strip_prefix('ν').unwrap_or_default();
-            input.report(
-                Diagnostic::new(
-                    &codes::UNEXPECTED,
-                    format!("`ν{text}` is read as a single name"),
-                    token.span,
-                    format!("expected `ν {text}`"),
-                )
-                .help("add a space between `ν` and the variable"),
-            );
-            fresh.push(Ident { text: text.to_owned(), span: token.span });
+    loop {
+        if let Some(variable) = glued_variable(input) {
+            fresh.push(variable);
             input = input.advance();
+            if !input.at(Symbol::Comma) {
+                continue;
+            }
+            if input.advance().at_keyword(Keyword::New) || glued_variable(input.advance()).is_some() {
+                input = input.advance();
+                continue;
+            }
+        } else if !input.at_keyword(Keyword::New) {
+            break;
         }
+
+        let (rest, list) = cut(names("a variable")).parse(input.advance())?;
+        fresh.extend(list);
+        input = rest;
     }
 
     if input.at(Symbol::Dot) {

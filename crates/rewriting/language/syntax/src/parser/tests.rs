@@ -37,10 +37,26 @@ fn parts_of_a_body_may_be_left_out() {
 #[test]
 fn binders_in_a_row_are_one_list() {
     let canonical = "A() <- new x, y, z . (B(x, y, z));\n";
-    for text in
-        ["ν x ν y, z .", "new x new y new z .", "new x . new y, z .", "ν x, y, ν z .", "new x, y, z, ."]
-    {
+    for text in [
+        "ν x ν y, z .",
+        "new x new y new z .",
+        "new x . new y, z .",
+        "ν x, y, ν z .",
+        "new x, y, z, .",
+        "νx νy νz .",
+        "νx, y ν z.",
+        "νx, νy, new z .",
+        "\u{1d708}x νy, z .",
+    ] {
         assert_eq!(read(&format!("A() <- {text} B(x, y, z);")), canonical, "{text}");
+    }
+}
+
+#[test]
+fn only_a_variable_may_be_attached_to_a_binder() {
+    assert_eq!(read("A() <- νx();"), read("A() <- (νx());"));
+    for text in ["A() <- ν1 . B();", "A() <- νnew . B();", "A() <- νν . B();"] {
+        assert!(!codes(text).is_empty(), "{text}");
     }
 }
 
