@@ -297,3 +297,20 @@ fn output_for_cadp_is_well_formed() {
     }
     assert!(modules > 40 && formulas > 40, "{modules} {formulas}");
 }
+
+/// Without a pragma, CADP's integers have 8 bits.
+#[test]
+fn lnt_integers_are_wide_enough() {
+    let pragmas = |interface: &str, behavior: &str| {
+        let text =
+            format!("system {{ spawn = A: 1 }} agent A {{ interface = {interface} Behavior = {behavior} }}");
+        let module = cadp::lnt(&system(&text), "", "", Rules::default(), &Budget::unlimited()).unwrap();
+        module.lines().filter(|line| line.starts_with('!')).join(", ")
+    };
+    assert_eq!(pragmas("x: [-128, 127]", "x <- 0"), "");
+    assert_eq!(pragmas("x: [0, 128]", "x <- 0"), "!int_bits 9");
+    assert_eq!(pragmas("x: [-129, 0]", "x <- 0"), "!int_bits 9");
+    assert_eq!(pragmas("x: [0, 100]", "x <- (x * x) % 3"), "!int_bits 15");
+    assert_eq!(pragmas("x: undef", "x <- 0"), "!int_bits 17");
+    assert!(pragmas("x[300]: [0, 1]", "x[0] <- 0").ends_with("!nat_bits 9"));
+}

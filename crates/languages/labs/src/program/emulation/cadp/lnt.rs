@@ -10,6 +10,7 @@ use indoc::{indoc, writedoc};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
 use paramcheck_program::Structure;
+use paramcheck_program::expression::bounds::{ANY, Bounds, hull};
 use paramcheck_program::expression::{Operator, Reference, Variable, VariableId};
 use paramcheck_program::notation::{Notation, Syntax, literal};
 use paramcheck_program::triple::{CounterId, LocationId, Triple, TripleId};
@@ -31,6 +32,9 @@ const SYNTAX: Syntax = Syntax {
     choice: |condition, then, otherwise| format!("ite ({condition}, {then}, {otherwise})"),
     ..super::SYNTAX
 };
+
+/// The width of `Int` and `Nat` without a pragma. SLiVER's templates rely on it.
+const DEFAULT_BITS: u32 = 8;
 
 /// The helper functions of every module: a conditional expression and total division.
 const HELPERS: &str = "
@@ -66,6 +70,7 @@ pub fn lnt(
     );
     let mut text = heading(model, &signals, system, &rules, ["-- ", ""]);
     text.push_str("module AGENTS is\n");
+    writer.pragmas(&mut text);
     writer.types(&mut text);
     text.push_str(HELPERS);
     writer.put(&mut text);
@@ -74,6 +79,11 @@ pub fn lnt(
     writer.main(&mut text, budget)?;
     text.push_str("\nend module\n");
     Ok(text)
+}
+
+/// Returns the width of the smallest type in two's complement that has these bounds.
+fn signed_bits((least, greatest): Bounds) -> u32 {
+    1 + i64::BITS - greatest.max(!least).leading_zeros()
 }
 
 /// The address of a value in the state.
@@ -154,13 +164,65 @@ impl<'a> Writer<'a> {
         &self.own.structure
     }
 
+    /// Widens `Int` and `Nat` to the numbers of the module. They get no more bits than necessary, because CADP enumerates
+    /// `any Int`.
+    fn pragmas(&self, text: &mut String) {
+        let int_bits = signed_bits(self.integers());
+        if int_bits > DEFAULT_BITS {
+            let _ = writeln!(text, "!int_bits {int_bits}");
+        }
+
+        let lengths = self.extents.iter().map(|(_, _, length)| *length);
+        let longest =
+            lengths.fold(self.system.agents.len().max(self.environment).max(self.shared), usize::max);
+        let nat_bits = usize::BITS - longest.leading_zeros();
+        if nat_bits > DEFAULT_BITS {
+            let _ = writeln!(text, "!nat_bits {nat_bits}");
+        }
+    }
+
+    /// Returns bounds on every `Int` that the module stores, computes or signals.
+    fn integers(&self) -> Bounds {
+        let structure = self.structure();
+        let mut all = (-1, self.system.agents.len() as i64);
+        for counter in &structure.counters {
+            all = hull(all, (0, counter.locations.len() as i64));
+        }
+        for variable in &structure.variables {
+            all = hull(all, variable.bounds());
+        }
+        for array in &structure.arrays {
+            all = hull(all, (0, array.count as i64));
+        }
+
+        for place in &self.own.cells.places {
+            let signaled = match place {
+                Place::Fixed(value) => value.unwrap_or(self.undefined),
+                Place::Variable { undefined: Some(_), .. } => self.undefined,
+                Place::Variable { undefined: None, .. } => continue,
+            };
+            all = hull(all, (signaled, signaled));
+        }
+
+        let mut expressions = Vec::from_iter(&structure.assumption);
+        expressions.extend(structure.definitions.iter().map(|definition| &definition.value));
+        for triple in &structure.triples {
+            expressions.push(&triple.guard);
+            expressions.extend(triple.assignments.iter().map(|assignment| &assignment.value));
+        }
+        for expression in expressions {
+            all = hull(all, structure.estimate(expression).map_or(ANY, |estimate| estimate.extent));
+        }
+        all
+    }
+
     fn types(&self, text: &mut String) {
         let agents = self.system.agents.len();
         let _ = writedoc! {text, "
 
             type ID is
               range 0 .. {} of Nat
-              with \"==\", \"!=\"
+              with ==, !=
             end type
         ", agents.max(1) - 1};
         let array = |text: &mut String, name: &str, count: usize, of: &str| {
@@ -168,7 +230,7 @@ impl<'a> Writer<'a> {
 
                 type {name} is
                   array [0 .. {}] of {of}
-                  with \"get\", \"set\"
+                  with get, set
                 end type
             ", count.max(1) - 1};
         };
@@ -181,7 +243,7 @@ impl<'a> Writer<'a> {
 
                 type Agent is
                   agent (id : ID, {fields})
-                  with \"get\", \"set\"
+                  with get, set
                 end type
             "};
         array(text, "Agents", agents, "Agent");
@@ -191,7 +253,7 @@ impl<'a> Writer<'a> {
 
                 type Sys is
                   sys (agents : Agents, env : Env, shared : Shared)
-                  with \"get\", \"set\"
+                  with get, set
                 end type
             "});
     }
