@@ -46,6 +46,14 @@ mod without_mona {
     }
 
     #[test]
+    fn a_lack_of_memory_names_the_default_engine() {
+        let folder = fake("mona", "echo '*** out of memory, execution aborted ***'; exit 255");
+        let run = run_with_tools(folder.path(), &[&CALL[..5], &["--max-states", "100"]].concat());
+        let output = run.output_of(3);
+        assert!(output.contains("omit `--engine mona`") && !output.contains("lower"), "{output}");
+    }
+
+    #[test]
     fn the_time_limit_ends_the_program() {
         let folder = fake("mona", "sleep 1000");
         let run = run_with_tools(folder.path(), &[&CALL[..], &["--time-limit", "0.3"]].concat());

@@ -9,7 +9,7 @@ use std::ops::ControlFlow;
 use paramcheck_interface::{Options, states_per_turn};
 
 /// One row of a table.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Turn<M> {
     /// The method.
     pub method: M,
@@ -45,7 +45,7 @@ pub fn take_turns<M: Copy, T, E>(
     Ok(None)
 }
 
-/// A built-in engine for one finite system.
+/// An engine for one concrete system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Method {
     /// Explicit search. Its unit of work is a state of a small system.
@@ -58,6 +58,8 @@ pub enum Method {
     Ic3,
     /// Compositional minimization.
     Compositional,
+    /// Z3, if it is installed. Its unit of work is an attempt, each with twice the limit of the previous one.
+    Z3,
 }
 
 impl Method {
@@ -76,6 +78,7 @@ impl Method {
             Method::Diagrams => "bdd",
             Method::Ic3 => "ic3",
             Method::Compositional => "compositional",
+            Method::Z3 => "z3",
         }
     }
 }
@@ -94,7 +97,7 @@ impl Turn<Method> {
             Method::Diagrams => {
                 Options { max_work: Some(work.max(WORK_PER_AGENT * agents as u64)), ..*options }
             }
-            Method::Random | Method::Ic3 | Method::Compositional => {
+            Method::Random | Method::Ic3 | Method::Compositional | Method::Z3 => {
                 Options { max_work: Some(work), ..*options }
             }
         }

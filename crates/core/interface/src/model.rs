@@ -75,6 +75,11 @@ pub trait Model: Send + Sync {
         1
     }
 
+    /// Whether a concrete system has a variable that is declared as an integer without bounds.
+    fn has_unbounded_integers(&self) -> bool {
+        false
+    }
+
     /// Returns the numbers of components in the instance that [`Model::simulate`] uses, for those types whose numbers
     /// determine the others. The list is empty if the model has no component types, or if a limit is reached.
     fn independent_counts(&self, _budget: &Budget) -> Vec<(String, usize)> {

@@ -19,7 +19,8 @@ pub fn states_per_turn(states: usize, agents: usize) -> usize {
 pub struct Options<'a> {
     /// The maximum number of states in one search, if the user has set a limit; see [`Options::state_limit`].
     pub max_states: Option<usize>,
-    /// The limit on the work of a symbolic engine, in units of about one node of a decision diagram.
+    /// The limit on the work of a symbolic engine, in units of about one node of a decision diagram. For an external
+    /// verifier, it is the number of its runs.
     #[doc(hidden)]
     pub max_work: Option<u64>,
     /// The only order of bits that decision diagrams try, by its position in the engine's list. Tests compare them all.

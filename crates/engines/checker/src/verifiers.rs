@@ -9,11 +9,12 @@ mod execution;
 mod symbolic;
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use paramcheck_backends::backend::{self, Backend, Command, Next, Output};
-use paramcheck_base::limits::{Budget, Phase};
+use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::host::{Finished, Host, HostError};
-use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};
+use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown, Verdict};
 use paramcheck_program::program::Program;
 use paramcheck_program::replay::{Mismatch, Replayed, replay};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -49,14 +50,41 @@ pub const ENGINES: [Choice; 10] = [
     Choice { name: "cbmc", help: "CBMC: k-induction by SAT solving" },
 ];
 
-/// The maximum number of jobs for one program.
-const MAX_JOBS: usize = 10_000;
+/// The maximum number of jobs for one program, unless the caller limits the work.
+const MAX_JOBS: u64 = 10_000;
+/// The time that an external verifier gets for one system of a cross-check, unless there is a time limit.
+const MAX_CROSSCHECK_TIME: Duration = Duration::from_secs(20);
 /// The maximum number of characters of one file or output in a transcript.
 const MAX_KEPT: usize = 20_000;
 
 /// The names of [`ENGINES`].
 pub fn engine_names() -> Vec<&'static str> {
     ENGINES.iter().map(|engine| engine.name).collect()
+}
+
+/// Calls `decide`, which runs `engine` on one system of a cross-check. An external verifier has no limit on work, so it gets
+/// one on time. It then cannot hold up the other engines and the larger sizes.
+///
+/// # Errors
+/// The reason why the engine has no verdict.
+pub fn within_crosscheck(
+    engine: &str,
+    budget: &Budget,
+    decide: impl FnOnce(&Budget) -> Result<Verdict, Unknown>,
+) -> Result<Verdict, Unknown> {
+    if budget.deadline.is_some() || backend::named(engine).is_none() {
+        return decide(budget);
+    }
+
+    match decide(&budget.within(MAX_CROSSCHECK_TIME)) {
+        Err(why) if why.reason == Reason::TimeLimit => {
+            let seconds = MAX_CROSSCHECK_TIME.as_secs();
+            let text =
+                format!("no verdict on one system within {seconds} s; --time-limit replaces this limit");
+            Err(Unknown::new(Reason::TimeLimit, text))
+        }
+        decided => decided,
+    }
 }
 
 /// An engine that is ready to decide programs.
@@ -77,6 +105,8 @@ struct External<'a> {
     /// The paths of the back end's tools, in its order.
     tools: Vec<PathBuf>,
     memory: Option<u64>,
+    /// The maximum number of jobs for one program.
+    max_jobs: u64,
 }
 
 impl<'a> Verifier<'a> {
@@ -120,7 +150,8 @@ impl<'a> Verifier<'a> {
             host.find(tool.names).ok_or_else(|| missing(help()))
         });
         let tools = tools.collect::<Result<_, _>>()?;
-        Ok(Verifier(Kind::External(External { backend, host, tools, memory: options.memory })))
+        let max_jobs = options.max_work.unwrap_or(MAX_JOBS);
+        Ok(Verifier(Kind::External(External { backend, host, tools, memory: options.memory, max_jobs })))
     }
 
     /// Decides a program. `confirm` checks a run of its triples against the reference semantics of the
@@ -235,9 +266,8 @@ impl External<'_> {
         loop {
             let job = match self.backend.next(program, &done, budget) {
                 Next::Done(result) => return Ok(result),
-                Next::Run(_) if done.len() >= MAX_JOBS => {
-                    let text = format!("no result after {MAX_JOBS} jobs");
-                    return Ok(backend::BackendResult::Unknown(backend::Unknown::Inconclusive(text)));
+                Next::Run(_) if done.len() as u64 >= self.max_jobs => {
+                    return Err(HostError::Stopped(Stop::Work));
                 }
                 Next::Run(job) => job,
             };
@@ -301,6 +331,20 @@ impl Log {
 
 #[cfg(test)]
 mod tests {
+    use super::{Budget, Duration, Stop, within_crosscheck};
+
+    #[test]
+    fn only_an_external_verifier_gets_a_default_time_limit_in_a_crosscheck() {
+        let limit = |engine, budget: &Budget| {
+            let endless = |budget: &Budget| Err(budget.deadline.map_or(Stop::Work, |_| Stop::Time).into());
+            within_crosscheck(engine, budget, endless).unwrap_err()
+        };
+        let unlimited = Budget::unlimited();
+        assert!(limit("cbmc", &unlimited).text.contains("on one system within 20 s"));
+        assert_eq!(limit("bdd", &unlimited), Stop::Work.into());
+        assert_eq!(limit("cbmc", &unlimited.within(Duration::from_secs(600))), Stop::Time.into());
+    }
+
     #[test]
     fn every_back_end_is_an_engine() {
         let backends: Vec<_> = super::backend::ALL.iter().map(|backend| backend.about().name).collect();

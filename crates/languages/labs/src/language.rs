@@ -7,6 +7,7 @@ mod editor;
 mod emit;
 mod finite;
 mod load;
+mod overflow;
 mod pictures;
 mod semantics;
 mod trace;

@@ -237,7 +237,10 @@ impl Allowance {
         let transitions: usize = system.types.iter().map(|ty| ty.transitions.len()).sum();
         let first = FIRST_BUDGET * (rules + transitions).div_ceil(USUAL_SIZE) as u64;
 
-        let budgets = first.saturating_mul((2 << slot.round) - 1);
+        // Without variables, sets of states nearly always give the proof. One round ahead, they have more work than clauses.
+        let is_ahead =
+            row.role == Role::SetProver && problem.subject.trivial.is_some() && slot.round + 1 < ROUNDS;
+        let budgets = first.saturating_mul((2 << (slot.round + usize::from(is_ahead))) - 1);
         row.share.map_or(Allowance::Unlimited, |share| Allowance::Units(budgets.saturating_mul(share)))
     }
 

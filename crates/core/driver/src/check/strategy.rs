@@ -1,7 +1,11 @@
-//! The default strategy for a concrete system: its built-in engines take turns, with growing limits.
+//! The default strategy for a concrete system: its engines take turns, with growing limits.
 //!
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample.
+//!
+//! Each property pays for every turn that fails on it, and the properties of one model usually need the same engine. So if
+//! there are [many](MANY_PROPERTIES), the first one takes the first turns alone. A symbolic engine that proves it goes on to
+//! the others, with a larger limit after each turn that has given a proof.
 //!
 //! If the open properties are known to hold unless there is a runtime error, only the search for that error remains. It gets
 //! [`FAULT_TURNS`], since a variable that grows would exhaust every engine.
@@ -20,14 +24,16 @@ use super::Report;
 use crate::schedule::{Method, Turn, take_turns};
 use crate::select::property;
 
-const TURNS: [Turn<Method>; 13] = [
+const TURNS: [Turn<Method>; 15] = [
     Turn::limited(Method::Explicit, 200_000),
     Turn::limited(Method::Random, 100_000),
     Turn::limited(Method::Diagrams, 1 << 19),
     Turn::limited(Method::Ic3, 1 << 21),
+    Turn::limited(Method::Z3, 1),
     Turn::limited(Method::Explicit, 1_000_000),
     Turn::limited(Method::Diagrams, 1 << 22),
     Turn::limited(Method::Ic3, 1 << 24),
+    Turn::limited(Method::Z3, 3),
     Turn::limited(Method::Random, 1_000_000),
     Turn::limited(Method::Diagrams, 1 << 25),
     Turn::limited(Method::Ic3, 1 << 26),
@@ -35,6 +41,15 @@ const TURNS: [Turn<Method>; 13] = [
     Turn::limited(Method::Diagrams, 1 << 27),
     Turn::limited(Method::Ic3, 1 << 28),
 ];
+
+/// The number of [`TURNS`] in which each built-in engine runs once.
+const FIRST_ROUND: usize = 4;
+
+/// The turn that keeps easy properties from following a hard one to a symbolic engine.
+const BRIEF_TURN: Turn<Method> = Turn::limited(Method::Explicit, 10_000);
+
+/// The number of properties from which it pays to find the right engine on one of them.
+const MANY_PROPERTIES: usize = 8;
 
 /// The turns for runtime errors, once they are the only obstacle to a proof.
 const FAULT_TURNS: [Turn<Method>; 5] = [
@@ -77,9 +92,30 @@ struct Task {
     attempts: Vec<EngineRun>,
     /// The time of the turns so far.
     elapsed: Duration,
+    /// The turns that it has taken ahead of the table.
+    early_turns: Vec<Turn<Method>>,
+    is_reported: bool,
 }
 
 impl Task {
+    fn new(id: PropertyId, is_about_faults: bool) -> Self {
+        Task {
+            id,
+            is_about_faults,
+            result: None,
+            attempts: Vec::new(),
+            elapsed: Duration::ZERO,
+            early_turns: Vec::new(),
+            is_reported: false,
+        }
+    }
+
+    /// Whether `turn` may still give it a verdict.
+    fn needs(&self, turn: Turn<Method>) -> bool {
+        let covers = |early: &Turn<Method>| early.method == turn.method && early.work >= turn.work;
+        self.is_open() && !self.early_turns.iter().any(covers)
+    }
+
     fn is_open(&self) -> bool {
         let is_limited = |result| matches!(reason(result), Some(Reason::StateLimit | Reason::MemoryLimit));
         self.result.as_ref().is_none_or(is_limited)
@@ -170,44 +206,50 @@ pub(super) fn decide(
             table = &COMPARISON_TURNS;
         }
         let is_about_faults = property.inclusion == Inclusion::IfViolated;
-        tasks.push(Task { id, is_about_faults, result: None, attempts: Vec::new(), elapsed: Duration::ZERO });
+        tasks.push(Task::new(id, is_about_faults));
     }
 
-    // Whether a symbolic engine supports one of the open properties, or has not been tried yet.
-    let mut is_supported = true;
-    take_turns::<_, _, Failure>(table, |turn| {
-        if !is_supported && turn.work.is_some() {
-            return Ok(ControlFlow::Continue(()));
-        }
-
-        // Every engine must get the chance to report a runtime error.
-        let mut due = tasks.iter_mut().filter(|task| task.is_open() || task.is_about_faults).collect_vec();
-        let ids = due.iter().map(|task| task.id).collect_vec();
-        let found = run(turn.method, &turn.options(options, model.agents()), &ids, &mut |id, result| {
+    let take = |turn: Turn<Method>, ids: &[PropertyId], report: Report<'_>| {
+        run(turn.method, &turn.options(options, model.agents()), ids, &mut |id, result| {
             if result.stop().is_some() {
                 report(id, result);
             }
-        })?;
+        })
+    };
+    if table == TURNS && tasks.iter().filter(|task| !task.is_about_faults).count() >= MANY_PROPERTIES {
+        follow_first_proof(&mut tasks, report, take)?;
+    }
 
+    // Z3 only replaces the symbolic engines, which need bounds.
+    let has_z3 = model.has_unbounded_integers() && model.checker(Method::Z3.name(), options).is_ok();
+    // Whether a symbolic engine supports one of the open properties, or has not been tried yet.
+    let mut is_supported = true;
+    take_turns::<_, _, Failure>(table, |turn| {
+        let is_useful = match turn.method {
+            Method::Z3 => has_z3 && !is_supported,
+            Method::Explicit => is_supported || has_z3 || turn.work.is_none(),
+            _ => is_supported,
+        };
+        let is_some_ahead = tasks.iter().any(|task| task.is_open() && !task.needs(turn));
+        let mut due = due(&mut tasks, turn);
+        if !is_useful || due.is_empty() {
+            return Ok(ControlFlow::Continue(()));
+        }
+
+        let found = take(turn, &ids(&due), report)?;
         if turn.method == Method::Diagrams {
             let open = due.iter().zip(&found).filter(|(task, _)| task.is_open());
-            is_supported =
-                open.filter_map(|(_, new)| reason(new)).any(|reason| reason != Reason::Unsupported);
+            is_supported = is_some_ahead
+                || open.filter_map(|(_, new)| reason(new)).any(|reason| reason != Reason::Unsupported);
         }
         for (task, new) in due.iter_mut().zip(found) {
             task.update(turn, new);
         }
 
-        if !due.iter().any(|task| task.is_open()) {
+        if !tasks.iter().any(Task::is_open) {
             return Ok(ControlFlow::Break(()));
         }
-        for task in due {
-            if let Some(decided @ Ok(result)) = &task.result
-                && reason(decided).is_none()
-            {
-                report(task.id, result.clone());
-            }
-        }
+        report_verdicts(&mut tasks, report);
 
         settle_faults(&mut tasks, options, |turn, options, id| {
             let mut found = run(turn.method, &turn.options(options, model.agents()), &[id], &mut |_, _| {})?;
@@ -215,6 +257,82 @@ pub(super) fn decide(
         })
     })?;
     Ok(tasks.into_iter().map(Task::finish).collect())
+}
+
+/// Reports each verdict once.
+fn report_verdicts(tasks: &mut [Task], report: Report<'_>) {
+    for task in tasks.iter_mut().filter(|task| !task.is_reported) {
+        if let Some(decided @ Ok(result)) = &task.result
+            && reason(decided).is_none()
+        {
+            report(task.id, result.clone());
+            task.is_reported = true;
+        }
+    }
+}
+
+/// Gives the first property the first round. If a symbolic engine proves it, that takes its further turns on all
+/// properties, until one has no new proof. `take` runs one turn.
+fn follow_first_proof(
+    tasks: &mut [Task],
+    report: Report<'_>,
+    take: impl Fn(Turn<Method>, &[PropertyId], Report<'_>) -> Result<Vec<Decided>, Failure>,
+) -> Result<(), Failure> {
+    let Some(first) = tasks.iter().position(|task| !task.is_about_faults) else { return Ok(()) };
+    let first_id = tasks[first].id;
+    let mut prover = None;
+    for &turn in &TURNS[..FIRST_ROUND] {
+        let due = tasks.iter_mut().filter(|task| task.id == first_id || task.is_about_faults).collect_vec();
+        let found = take(turn, &ids(&due), report)?;
+        for (task, new) in due.into_iter().zip(found) {
+            task.early_turns.push(turn);
+            task.update(turn, new);
+        }
+        if !tasks[first].is_open() {
+            prover = (tasks[first].verdict() == Verdict::Proved).then_some(turn.method);
+            break;
+        }
+    }
+    report_verdicts(tasks, report);
+    let Some(method @ (Method::Diagrams | Method::Ic3)) = prover else { return Ok(()) };
+
+    let further = TURNS[FIRST_ROUND..].iter().copied().filter(|turn| turn.method == method);
+    for turn in std::iter::once(BRIEF_TURN).chain(further) {
+        let due = due(tasks, turn);
+        if due.is_empty() {
+            break;
+        }
+
+        let found = take(turn, &ids(&due), report)?;
+        let mut has_new_proof = false;
+        for (task, new) in due.into_iter().zip(found) {
+            // A counterexample waits for explicit search, which may find a shorter one.
+            let is_violated = new.as_ref().is_ok_and(|result| result.verdict() == Verdict::Violated);
+            if is_violated && turn != BRIEF_TURN && task.needs(TURNS[0]) {
+                continue;
+            }
+            task.early_turns.push(turn);
+            task.update(turn, new);
+            has_new_proof |= task.verdict() == Verdict::Proved && !task.is_about_faults;
+        }
+        report_verdicts(tasks, report);
+        if !has_new_proof && turn != BRIEF_TURN {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the tasks that take part in `turn`, if any needs it. Every engine must get the chance to report a runtime error.
+fn due(tasks: &mut [Task], turn: Turn<Method>) -> Vec<&mut Task> {
+    if !tasks.iter().any(|task| task.needs(turn)) {
+        return Vec::new();
+    }
+    tasks.iter_mut().filter(|task| task.needs(turn) || task.is_about_faults).collect()
+}
+
+fn ids(tasks: &[&mut Task]) -> Vec<PropertyId> {
+    tasks.iter().map(|task| task.id).collect()
 }
 
 /// Searches for runtime errors if all open properties await that, and then ends the strategy.
@@ -278,13 +396,7 @@ mod tests {
         let engine = Method::Explicit.name().to_owned();
         result.engines.push(EngineRun { engine, verdict: Verdict::Unknown, unknown: Some(limit), elapsed });
 
-        let mut task = Task {
-            id: PropertyId::new(0),
-            is_about_faults: false,
-            result: None,
-            attempts: Vec::new(),
-            elapsed,
-        };
+        let mut task = Task::new(PropertyId::new(0), false);
         for turn in [Turn::limited(Method::Explicit, 7), Turn::full(Method::Explicit)] {
             task.update(turn, Ok(result.clone()));
             let text = &task.attempts[0].unknown.as_ref().unwrap().text;

@@ -25,7 +25,7 @@ use paramcheck_text::source::Span;
 
 use super::load::NoStart;
 use super::semantics::Reference;
-use super::{LabsModel, undefined};
+use super::{LabsModel, overflow, undefined};
 use crate::program::Unsupported;
 use crate::program::emulation::{AgentProgram, Goal};
 use crate::syntax::model::{Expr, Modality, Property};
@@ -97,6 +97,9 @@ impl Finite for LabsModel {
     fn annotate(&self, _: PropertyId, finding: &mut Finding<Trace>, budget: &Budget) {
         if finding.is_proved() {
             undefined::annotate_proof(self, finding, budget);
+        }
+        if finding.holds_unless_faulty {
+            finding.remarks.extend(overflow::remark(self, &budget.for_evidence()));
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::semantics::initial::initial_values;
 use crate::semantics::judge::{Judgment, is_fair, judge};
 use crate::semantics::step::{Label, Outcome, State, Stepper};
 use crate::syntax::model::{Initial, Modality, Property, System};
+use crate::syntax::number::Fault;
 pub(super) use evidence::too_long;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
@@ -64,6 +65,8 @@ pub(super) struct Reference<'a> {
     cached: Option<Rc<Successors>>,
     /// The size of the closed set in which the run that was judged last ends.
     closed: Option<usize>,
+    /// The runtime error of the failing step, once it is confirmed.
+    fault: Option<Fault>,
     /// The step whose runtime error is being confirmed.
     failing_step: Option<Label>,
     atlas: OnceCell<Atlas>,
@@ -79,6 +82,7 @@ impl<'a> Reference<'a> {
             stepper,
             cached: None,
             closed: None,
+            fault: None,
             failing_step: None,
             atlas: OnceCell::new(),
             budget: budget.clone(),

@@ -20,7 +20,7 @@ use super::semantics::Rules;
 use super::{emit, parser_options};
 use crate::runs::{Goal, Run};
 use crate::syntax::lower::Lowered;
-use crate::syntax::model::{Spec, System};
+use crate::syntax::model::{Spec, System, Type};
 use crate::syntax::roster::Roster;
 
 /// An R-CHECK system under fixed settings.
@@ -173,6 +173,10 @@ impl Model for RcheckModel {
 
     fn agents(&self) -> usize {
         self.system.instances.len()
+    }
+
+    fn has_unbounded_integers(&self) -> bool {
+        self.system.agents.iter().flat_map(|agent| &agent.locals).any(|local| local.ty == Type::Int)
     }
 
     fn engines(&self) -> Vec<&'static str> {

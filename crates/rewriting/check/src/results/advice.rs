@@ -23,7 +23,13 @@ pub(crate) fn advise(model: &RewritingModel, result: &mut CheckResult, options: 
     // First the way to a verdict, and then a look at the potential counterexample.
     let mut all = Vec::new();
     let lacks_clauses = Tuning::new(options).is_ok_and(|tuning| !tuning.invariants.clauses);
-    if let Some(advice) = result.stop().and_then(after_limit) {
+    if evidence.is_by_mona && result.stop() == Some(Stop::Memory) {
+        all.push(advisor.with_command(
+            "omit `--engine mona`: the default engine needs less memory",
+            "check",
+            &[],
+        ));
+    } else if let Some(advice) = result.stop().and_then(after_limit) {
         all.push(advice);
     } else if let Some(advice) =
         unresolved.and_then(|unresolved| advisor.other_engine(unresolved, evidence.is_by_mona))

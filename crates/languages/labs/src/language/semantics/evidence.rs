@@ -12,9 +12,10 @@ use paramcheck_text::counts::plural;
 use serde_json::json;
 
 use super::{Reference, Transition, states};
-use crate::language::{LabsModel, Meaning, undefined};
+use crate::language::{LabsModel, Meaning, overflow, undefined};
 use crate::program::engine::{Evidence, Step};
 use crate::semantics::step::{Label, Outcome, State};
+use crate::syntax::number::Fault;
 
 impl Guided for Reference<'_> {
     type Clue = Step;
@@ -30,6 +31,7 @@ impl Guided for Reference<'_> {
             return Ok(None);
         };
         let Err(fault) = *step.outcome else { unreachable!("only errors were wanted") };
+        self.fault = Some(fault);
         let span = self.span(state, &step);
         Ok(Some(RuntimeError { message: self.model.step_fault(fault, &label, span), span }))
     }
@@ -89,6 +91,9 @@ impl LabsModel {
 
         let mut finding = Finding::violated(confirmed.trace);
         finding.remarks.extend(confirmed.fault_span.map(|span| fault_position(&self.source, span)));
+        if reference.fault == Some(Fault::Overflow) {
+            finding.remarks.push(overflow::REMEDY.to_owned());
+        }
         if let Meaning::Written(written) = meaning {
             let stores = states(&confirmed.run).map(|state| &state.store).collect_vec();
             finding.remarks.extend(undefined::remark(self, written, &stores));

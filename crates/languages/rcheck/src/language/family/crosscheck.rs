@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::verifiers::EXPLICIT;
+use paramcheck_checker::verifiers::{EXPLICIT, within_crosscheck};
 use paramcheck_driver::text::qualified_verdict;
 use paramcheck_driver::{Plan, check_all};
 use paramcheck_interface::{
@@ -97,7 +97,7 @@ impl Others {
         for column in &mut self.emulations {
             let engine = column.engine.clone();
             let system = model.summary().title;
-            let contradiction = column.compare(explored, || {
+            let emulate = |budget: &Budget| {
                 let plan = Plan { engines: &[&engine], ..Plan::default() };
                 match check_all(model, &[id], &plan, options, budget).and_then(|mut all| Ok(all.remove(0)?)) {
                     Ok(CheckResult { status: Status::Unknown { unknown }, .. }) => Err(unknown),
@@ -112,7 +112,8 @@ impl Others {
                         Err(Unknown::new(Reason::EngineFailed, bug.message))
                     }
                 }
-            });
+            };
+            let contradiction = column.compare(explored, || within_crosscheck(&engine, budget, emulate));
             if let Some(emulated) = contradiction {
                 let [emulated, explored] = [emulated, explored].map(Verdict::name);
                 self.contradiction.get_or_insert(format!(

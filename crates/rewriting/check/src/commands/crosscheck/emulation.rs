@@ -1,8 +1,9 @@
 //! Runs the sequential emulation of an instance, and compares its verdicts with those of the direct search.
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_checker::Finding;
-use paramcheck_checker::verifiers::{EXPLICIT, Verifier};
+use paramcheck_checker::verifiers::{EXPLICIT, Verifier, within_crosscheck};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, CheckResult, Emulated, Options, Reason, Unknown, Verdict};
 use paramcheck_rewriting_protocol::property::Goal;
@@ -59,11 +60,10 @@ impl Row<'_> {
 
         for column in &mut self.emulations {
             let engine = column.engine.clone();
-            let contradiction = column.compare(explored, || {
+            let emulate = |budget: &Budget| {
                 let name = &model.core.source.name;
-                let run = |verifier: &Verifier<'_>| {
-                    encoded.run_verifier(verifier, name, wanted, limits.budget).map(word)
-                };
+                let run =
+                    |verifier: &Verifier<'_>| encoded.run_verifier(verifier, name, wanted, budget).map(word);
                 decide(&engine, options, run).unwrap_or_else(|bug| {
                     self.bug.get_or_insert(format!(
                         "in the instance {tree}, the result of {engine} is invalid: {}",
@@ -71,7 +71,9 @@ impl Row<'_> {
                     ));
                     Err(Unknown::new(Reason::EngineFailed, bug.message))
                 })
-            });
+            };
+            let contradiction =
+                column.compare(explored, || within_crosscheck(&engine, limits.budget, emulate));
             if let Some(emulated) = contradiction {
                 let [emulated, explored] = [emulated, explored].map(Verdict::name);
                 self.bug.get_or_insert(format!(
