@@ -2,8 +2,12 @@
 
 use crate::read;
 
-const PAGES: [&str; 3] =
-    ["docs/internals/equivalences.md", "docs/internals/performance.md", "docs/internals/strategy.md"];
+const PAGES: [&str; 4] = [
+    "docs/internals/equivalences.md",
+    "docs/internals/papers.md",
+    "docs/internals/performance.md",
+    "docs/internals/strategy.md",
+];
 const MARKER: &str = "<!-- cargo measure ";
 
 /// Returns the names of the tables that the book shows.

@@ -18,6 +18,8 @@ pub(crate) struct Measurements {
     from: Vec<PathBuf>,
     #[serde(default)]
     rows: Vec<String>,
+    /// The note that a case must have to get a row.
+    note: Option<String>,
     /// Whether the table needs the models of other projects.
     #[serde(default)]
     pub(crate) upstream: bool,
@@ -46,6 +48,8 @@ enum Figure {
     Verdicts,
     Json(String),
     Recorded(String),
+    Note(String),
+    Command,
 }
 
 impl Measurements {
@@ -59,6 +63,7 @@ impl Measurements {
             assert!(rows.iter().any(|row| row.title == *title), "{:?} has no row {title}", self.from);
         }
         rows.retain(|row| self.rows.is_empty() || self.rows.contains(&row.title));
+        rows.retain(|row| self.note.as_ref().is_none_or(|key| !row.notes[key].is_null()));
         rows
     }
 
@@ -131,6 +136,11 @@ impl Figure {
     fn cell(&self, row: &Row, runs: &[Run]) -> String {
         let run = runs.last().expect("the first column has a command");
         match self {
+            Figure::Note(key) => text(&row.notes[key]),
+            Figure::Command => format!(
+                "`paramcheck {}`",
+                row.words.iter().map(|word| argument(word)).collect::<Vec<_>>().join(" ")
+            ),
             Figure::Recorded(key) if row.notes[key] == serde_json::json!({}) => "not measured".to_owned(),
             Figure::Recorded(key) => recorded(&row.notes, key).map_or("no verdict".to_owned(), time),
             _ if run.code.is_none() => "ended".to_owned(),
@@ -149,6 +159,15 @@ impl Figure {
 
 fn text(value: &Value) -> String {
     value.as_str().expect("a string").to_owned()
+}
+
+/// Returns a word as a reader types it. A model of another project is in a folder of the reader's choice.
+fn argument(word: &str) -> String {
+    match word.rsplit_once('/') {
+        Some((folder, file)) if folder.starts_with("tests/upstream") => file.to_owned(),
+        _ if word.contains(' ') => format!("'{word}'"),
+        _ => word.to_owned(),
+    }
 }
 
 fn time(seconds: f64) -> String {

@@ -68,6 +68,7 @@ fn of_case(folder: &Path, Case { file, configuration, results, .. }: Case) -> Op
     }
     options.extend(settings.fairness.map(|fairness| format!("--fairness={}", fairness.name())));
     options.extend(notes["max-steps"].as_u64().map(|steps| format!("--max-steps={steps}")));
+    options.extend(notes["option"].as_str().map(str::to_owned));
 
     let stem = Path::new(&file).file_stem().expect("a file name").display();
     let title = format!("{stem} {}", options.join(" ")).trim_end().to_owned();
