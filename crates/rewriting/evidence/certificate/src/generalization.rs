@@ -14,9 +14,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
+use paramcheck_rewriting_protocol::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock};
 use paramcheck_rewriting_protocol::lower::{FAULT, lower};
 use paramcheck_rewriting_protocol::model::{Protocol, Variable};
 use paramcheck_rewriting_protocol::property::{self, Definition, Definitions};
+use paramcheck_rewriting_protocol::model::value_sorts::NAT;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast::data::{
     Block, Expression, Kind, ModelParameters, Operator, Statement, StatementKind, Type, TypeBody, Variables,
@@ -109,6 +111,7 @@ impl Generalization {
         let protocol = lower(&syntax, &constants).protocol.ok_or("the generalized model is invalid")?;
         let context = Definitions { protocol: &protocol };
         let mut definitions = context.declared(&syntax);
+        keep_statistics(source, &protocol, &mut definitions)?;
         for (kind, text) in source.defined {
             definitions.extend(context.define(text, Some(*kind)).ok().map(|(definition, _)| definition));
         }
@@ -117,6 +120,23 @@ impl Generalization {
         }
         Ok(Generalized { protocol, definitions })
     }
+}
+
+/// Lets `local_deadlock` ignore the same variables as in the model. A range that has become `nat` is no statistic.
+fn keep_statistics(source: Source<'_>, protocol: &Protocol, definitions: &mut Vec<Definition>) -> Result<(), String> {
+    let mut statistics = protocol.statistics();
+    if statistics.is_empty() {
+        return Ok(());
+    }
+
+    let original = lower(source.syntax, source.constants).protocol.ok_or("the model is invalid")?;
+    let key = |variable: &Variable| (variable.owner, variable.name.clone());
+    let keys = original.statistics().into_iter().map(|id| key(&original.variables[id])).collect_vec();
+    statistics.retain(|id| keys.contains(&key(&protocol.variables[*id])));
+
+    definitions.retain(|definition| definition.name != LOCAL_DEADLOCK);
+    definitions.extend(LocalDeadlock::ignoring(protocol, &statistics).map(Definition::from));
+    Ok(())
 }
 
 /// Returns the invariant that no variable with the name of a limit exceeds it.
@@ -161,9 +181,22 @@ fn widen(variables: &mut Variables, source: Source<'_>) -> Result<Vec<Limit>, St
     };
     let text = one_line(&bounds[1]);
 
-    variables.domain = Type::Named(identifier("nat"));
+    // The name is not reserved, and another type could hide a runtime error or lack some values.
+    if declares_type(source.syntax, NAT) {
+        return Err(format!("the model has its own type `{NAT}`"));
+    }
+    variables.domain = Type::Named(identifier(NAT));
     let names = variables.declared.iter().map(|declared| declared.name.text.clone());
     Ok(names.map(|variable| Limit { variable, high, text: text.clone() }).collect())
+}
+
+/// Whether a model declares a type, or a component type, with this `name`.
+fn declares_type(model: &Model, name: &str) -> bool {
+    model.items.iter().any(|item| match item {
+        Item::Type(definition) => definition.name.text == name,
+        Item::Component(component) => component.name.text == name,
+        _ => false,
+    })
 }
 
 /// Returns the start of a condition on all elements of a variable, as in `forall owner' in Node: owner'.x`.

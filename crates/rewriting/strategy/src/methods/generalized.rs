@@ -7,6 +7,7 @@ use paramcheck_base::graph::reachable;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_certificate::generalization::RANGES;
 use paramcheck_rewriting_protocol::lower::FAULT;
 
 use super::{JointMethod, Turn};
@@ -102,7 +103,9 @@ impl<'p, 's> GeneralizedRun<'p, 's> {
             }
         }
 
+        // A number that leaves a range whose end has become a parameter says nothing about the model's own range.
         if let Some(found) = counterexample(&self.scheduler.tasks[position])
+            && self.view.generalization.obligation(&task.property.name) != RANGES
             && task.violating_numbers.is_empty()
         {
             task.violating_numbers = self.numbers_in(found);

@@ -115,6 +115,15 @@ fn nat_has_all_values_of_a_range_and_no_further_choices() {
 }
 
 #[test]
+fn a_type_of_the_model_cannot_stand_for_nat() {
+    let proof = by_types(&json!({ "ranges": ["x"] }));
+    for declaration in ["type nat = -5..CAP;", "type nat = 0..3;", "type nat: int;"] {
+        let items = format!("{declaration} var x: 0..CAP = 3; action go() when x > -3 {{ x -= 1; }}");
+        assert_rejected(check(&items, &proof), "its own type `nat`");
+    }
+}
+
+#[test]
 fn no_other_proof_contains_one_about_a_generalized_model() {
     let inner = by_types(&json!({}));
     check("action go() {}", &inner).unwrap();

@@ -15,7 +15,7 @@ use paramcheck_rewriting_rules::system::System;
 use super::{ActionId, Body, Expr, ExprKind, ExprOrigin, Initial, Protocol, Type, VariableId, is_same};
 
 /// The name of the built-in type of natural numbers, which also indexes sequences.
-pub(crate) const NAT: &str = "nat";
+pub const NAT: &str = "nat";
 
 /// The name of the built-in type of integers.
 pub(crate) const INT: &str = "int";
