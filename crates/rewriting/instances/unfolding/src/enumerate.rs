@@ -18,6 +18,7 @@
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use itertools::{Itertools, izip};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_rules::component::StateId;
@@ -31,11 +32,13 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::structure::Signature;
 
 mod balanced;
+mod drawn;
 mod sizes;
 #[cfg(test)]
 mod tests;
 
 pub use balanced::balanced_tree;
+pub use drawn::Grammar;
 use sizes::{SizeSet, Sizes};
 
 /// The rewriting trees of `system` with exactly `size` components and no idle rounds, in a fixed order (rules
@@ -43,7 +46,7 @@ use sizes::{SizeSet, Sizes};
 /// polynomial in `size`.
 pub fn trees(system: &System, size: usize) -> Trees<'_> {
     let Ok(sizes) = Sizes::new(system, size, &mut || Ok::<_, Infallible>(()));
-    Trees::new(system, size, Rc::new(sizes))
+    Trees::new(system, vec![Quota { sizes: Rc::new(sizes), wanted: size }])
 }
 
 /// Like [`trees`], but with a budget. Use it with [`Trees::next_within`].
@@ -52,6 +55,27 @@ pub fn trees(system: &System, size: usize) -> Trees<'_> {
 /// The budget is exhausted.
 pub fn trees_within<'a>(system: &'a System, size: usize, budget: &Budget) -> Result<Trees<'a>, Stop> {
     Ok(Guide::new(system, size, budget)?.trees(size))
+}
+
+/// Like [`trees_within`], but lists only the trees with these `counts` of components, one for each type. It does not
+/// visit the other trees of that size, of which there can be very many.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn trees_with_counts<'a>(
+    system: &'a System,
+    counts: &[usize],
+    budget: &Budget,
+) -> Result<Trees<'a>, Stop> {
+    let step = &mut || budget.check();
+    let size = counts.iter().sum();
+    let mut quotas = vec![Quota { sizes: Rc::new(Sizes::new(system, size, step)?), wanted: size }];
+
+    for (ty, &wanted) in system.types.indices().zip_eq(counts) {
+        let sizes = Sizes::counting(system, &|other| other == ty, wanted, step)?;
+        quotas.push(Quota { sizes: Rc::new(sizes), wanted });
+    }
+    Ok(Trees::new(system, quotas))
 }
 
 /// The greatest size among the [`small_instances`].
@@ -109,21 +133,28 @@ impl<'a> Guide<'a> {
 
     /// As [`trees`], for [`Trees::next_within`]; none for a size beyond the bound.
     pub(crate) fn trees(&self, size: usize) -> Trees<'a> {
-        Trees::new(self.system, size, Rc::clone(&self.sizes))
+        Trees::new(self.system, vec![Quota { sizes: Rc::clone(&self.sizes), wanted: size }])
     }
+}
+
+/// The number of components that a tree must have, in all or of one type.
+#[derive(Clone, Debug)]
+struct Quota {
+    /// The numbers that subtrees can have.
+    sizes: Rc<Sizes>,
+    wanted: usize,
 }
 
 /// An iterator over the trees of one size; see [`trees`].
 ///
 /// The search expands open predicate atoms in preorder, with one frame per tree node. A rule is tried only if
-/// the atoms that remain open can be completed to exactly `size` components.
+/// the atoms that remain open can be completed to meet each quota exactly.
 #[derive(Clone, Debug)]
 pub struct Trees<'a> {
     system: &'a System,
-    sizes: Rc<Sizes>,
-    /// The sizes of an empty list of atoms: only 0.
-    nothing: Rc<SizeSet>,
-    size: usize,
+    quotas: Vec<Quota>,
+    /// For each quota, the sizes of an empty list of atoms: only 0.
+    nothing: Rc<[SizeSet]>,
     /// The tree so far, in preorder.
     frames: Vec<Frame>,
     /// The predicate atoms still to be expanded, as linked lists with shared tails.
@@ -140,8 +171,8 @@ struct Frame {
     predicate: PredicateId,
     /// The parent's frame; `None` for the root.
     parent: Option<usize>,
-    /// The number of components that this node and all open atoms must create.
-    remaining: usize,
+    /// For each quota, the number of components that this node and all open atoms must create.
+    remaining: Vec<usize>,
     /// The atoms that are open after this node's subtree.
     rest: Option<usize>,
     /// The length of `pending` before this node's children were added.
@@ -184,8 +215,8 @@ struct Pending {
     predicate: PredicateId,
     parent: usize,
     next: Option<usize>,
-    /// The sizes that this atom and all after it can have together.
-    sizes: Rc<SizeSet>,
+    /// For each quota, the sizes that this atom and all after it can have together.
+    sizes: Rc<[SizeSet]>,
 }
 
 impl Iterator for Trees<'_> {
@@ -198,12 +229,11 @@ impl Iterator for Trees<'_> {
 }
 
 impl<'a> Trees<'a> {
-    fn new(system: &'a System, size: usize, sizes: Rc<Sizes>) -> Self {
+    fn new(system: &'a System, quotas: Vec<Quota>) -> Self {
         Trees {
             system,
-            nothing: Rc::new(SizeSet::zero(sizes.bound())),
-            sizes,
-            size,
+            nothing: quotas.iter().map(|quota| SizeSet::zero(quota.sizes.bound())).collect(),
+            quotas,
             frames: Vec::new(),
             pending: Vec::new(),
             met: FxHashMap::default(),
@@ -231,8 +261,9 @@ impl<'a> Trees<'a> {
         if !self.is_started {
             self.is_started = true;
             // The tables do not cover sizes beyond their bound.
-            if self.size <= self.sizes.bound() {
-                self.open(self.system.root, None, self.size, None, None);
+            if self.quotas.iter().all(|quota| quota.wanted <= quota.sizes.bound()) {
+                let wanted = self.quotas.iter().map(|quota| quota.wanted).collect();
+                self.open(self.system.root, None, wanted, None, None);
             }
         }
         loop {
@@ -250,7 +281,7 @@ impl<'a> Trees<'a> {
         &mut self,
         predicate: PredicateId,
         parent: Option<usize>,
-        remaining: usize,
+        remaining: Vec<usize>,
         rest: Option<usize>,
         chain: Option<ChainPosition>,
     ) {
@@ -291,15 +322,20 @@ impl<'a> Trees<'a> {
             }
             position = choice.position + 1;
         }
-        let rest = frame.rest.map_or(&self.nothing, |rest| &self.pending[rest].sizes);
-        let found = rules.iter().enumerate().skip(position).find(|(_, rule)| {
-            let sizes = self.sizes.of_rule(**rule);
-            frame.remaining.checked_sub(sizes.created).is_some_and(|left| sizes.children.sums_to(rest, left))
-        });
+        let found = rules.iter().enumerate().skip(position).find(|(_, rule)| self.fits(frame, **rule));
         let Some((position, &rule)) = found else { return false };
         let initial = vec![0; system.rules[rule].instance_atoms().count()];
         self.frames[top].choice = Some(Choice { position, rule, initial });
         true
+    }
+
+    /// Whether each quota can still be met if `frame` applies `rule`.
+    fn fits(&self, frame: &Frame, rule: RuleId) -> bool {
+        let rest = frame.rest.map_or(&self.nothing, |rest| &self.pending[rest].sizes);
+        izip!(&self.quotas, &frame.remaining, rest.iter()).all(|(quota, remaining, rest)| {
+            let sizes = quota.sizes.of_rule(rule);
+            remaining.checked_sub(sizes.created).is_some_and(|left| sizes.children.sums_to(rest, left))
+        })
     }
 
     /// Opens the next node after a choice at the topmost frame, unless that would complete an idle round.
@@ -309,7 +345,10 @@ impl<'a> Trees<'a> {
         let frame = &self.frames[top];
         let Some(choice) = &frame.choice else { return false };
         let rule = &system.rules[choice.rule];
-        let remaining = frame.remaining.saturating_sub(choice.initial.len());
+        let mut remaining = frame.remaining.clone();
+        for (remaining, quota) in remaining.iter_mut().zip(&self.quotas) {
+            *remaining -= quota.sizes.of_rule(choice.rule).created;
+        }
 
         let mut rest = frame.rest;
         let mut children = rule.predicate_atoms();
@@ -325,7 +364,9 @@ impl<'a> Trees<'a> {
             let later: Vec<_> = children.map(|call| call.predicate).collect();
             for predicate in later.into_iter().rev() {
                 let after = rest.map_or(&self.nothing, |rest| &self.pending[rest].sizes);
-                let sizes = Rc::new(self.sizes.of_predicate(predicate).sum(after));
+                let pairs = self.quotas.iter().zip(after.iter());
+                let sizes =
+                    pairs.map(|(quota, after)| quota.sizes.of_predicate(predicate).sum(after)).collect();
                 self.pending.push(Pending { predicate, parent: top, next: rest, sizes });
                 rest = Some(self.pending.len() - 1);
             }

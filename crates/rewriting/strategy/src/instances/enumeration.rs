@@ -8,7 +8,7 @@ use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_within};
+use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_with_counts, trees_within};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
@@ -95,28 +95,29 @@ impl<'a> Enumeration<'a> {
             while let Some(trees) = &mut self.trees
                 && let Some(tree) = trees.next_within(budget)?
             {
-                if self.counts.as_ref().is_none_or(|counts| *counts == counts_of(self.system, &tree)) {
-                    let (system, mut tree) = match self.bounded {
-                        Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
-                        None => (self.system, tree),
-                    };
-                    check_bounds(system, &tree)?;
-                    if let Some(earlier) = &mut self.raised {
-                        tree = system.with_initial_values(&tree);
-                        if !earlier.insert(tree.clone()) {
-                            continue;
-                        }
+                let (system, mut tree) = match self.bounded {
+                    Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
+                    None => (self.system, tree),
+                };
+                check_bounds(system, &tree)?;
+                if let Some(earlier) = &mut self.raised {
+                    tree = system.with_initial_values(&tree);
+                    if !earlier.insert(tree.clone()) {
+                        continue;
                     }
-                    let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget).map_err(not_enumerated)?;
-                    return Ok(Some(Cow::Owned(net)));
                 }
-                budget.check()?;
+                let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget).map_err(not_enumerated)?;
+                return Ok(Some(Cow::Owned(net)));
             }
 
             let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
             self.size = size;
             budget.check()?;
-            self.trees = Some(trees_within(self.system, size, budget)?.distinguished_by(&self.signature));
+            let trees = match &self.counts {
+                Some(counts) => trees_with_counts(self.system, counts, budget)?,
+                None => trees_within(self.system, size, budget)?,
+            };
+            self.trees = Some(trees.distinguished_by(&self.signature));
         }
     }
 }

@@ -4,15 +4,15 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text::with_bounds;
 use paramcheck_interface::{Extent, Failure, Scope, Selection, Settings};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
-use paramcheck_rewriting_strategy::instances::sizes::{MAX_SIZE, counts_of};
+use paramcheck_rewriting_strategy::instances::sizes::MAX_SIZE;
 use paramcheck_rewriting_unfolding::enumerate::{
-    balanced_tree, nearest_sizes, smallest_size, smallest_tree, trees_within,
+    balanced_tree, nearest_sizes, smallest_size, smallest_tree, trees_with_counts, trees_within,
 };
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::Net;
@@ -34,8 +34,8 @@ const TYPICAL_SIZE: usize = 5;
 /// The maximum distance between a requested size and a suggested alternative.
 const MAX_DISTANCE: usize = 100;
 
-/// The maximum number of trees that are examined to find the first with given sizes per type.
-const MAX_SKIPPED: usize = 1_000_000;
+/// The work for finding the first tree with given sizes per type, in budget checks. It is long only if the rules tie the types.
+const MAX_SELECTION_WORK: u64 = 50_000;
 
 /// One instance of a system.
 #[derive(Clone, Debug)]
@@ -108,20 +108,17 @@ impl Selected {
         let counts = per_type::complete(system, given, budget)?;
         let size = counts.iter().copied().fold(0, usize::saturating_add);
         check_selectable(size)?;
-        let mut trees = trees_within(system, size, budget)?;
-        for _ in 0..MAX_SKIPPED {
-            let tree = trees.next_within(budget)?.ok_or_else(|| per_type::no_instance(system, given))?;
-            if counts_of(system, &tree) == counts {
-                return Ok(Selected::Alike(Box::new(
-                    SelectedInstance::unfold(system, tree, budget).map_err(not_unfolded)?,
-                )));
+
+        let trees = &mut trees_with_counts(system, &counts, budget)?;
+        let tree = match budget.bounded(MAX_SELECTION_WORK, |budget| trees.next_within(budget)) {
+            Ok(tree) => tree.ok_or_else(|| per_type::no_instance(system, given))?,
+            Err(Stop::Work) => {
+                let message = "the search for an instance with these sizes has not found one";
+                return Err(Failure::input(&NO_INSTANCE, message, "select an instance with --tree"));
             }
-        }
-        let message = format!(
-            "none of the first {} instances with {size} components has these sizes",
-            grouped(MAX_SKIPPED)
-        );
-        Err(Failure::input(&NO_INSTANCE, message, "select an instance with --tree"))
+            Err(stop) => return Err(stop.into()),
+        };
+        Ok(Selected::Alike(Box::new(SelectedInstance::unfold(system, tree, budget).map_err(not_unfolded)?)))
     }
 
     /// The command-line options that select these instances, with their values.

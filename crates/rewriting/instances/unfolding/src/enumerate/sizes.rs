@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use fixedbitset::FixedBitSet;
 use paramcheck_base::graph;
 use paramcheck_base::index::{Idx, IndexVec};
+use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::rule::{PredicateId, RuleId};
 use paramcheck_rewriting_rules::system::System;
 
@@ -92,10 +93,20 @@ pub(super) struct RuleSizes {
 }
 
 impl Sizes {
-    /// Computes the least fixed point, one strongly connected component at a time, callees first. `step` is
-    /// called for every rule evaluated, and may abort.
+    /// Computes the numbers of components of all types together. `step` is called for every rule evaluated, and may abort.
     pub(super) fn new<E>(
         system: &System,
+        bound: usize,
+        step: &mut impl FnMut() -> Result<(), E>,
+    ) -> Result<Sizes, E> {
+        Sizes::counting(system, &|_| true, bound, step)
+    }
+
+    /// Like [`Sizes::new`], for the components of some types. The least fixed point is computed one strongly connected
+    /// component at a time, callees first.
+    pub(super) fn counting<E>(
+        system: &System,
+        is_counted: &dyn Fn(TypeId) -> bool,
         bound: usize,
         step: &mut impl FnMut() -> Result<(), E>,
     ) -> Result<Sizes, E> {
@@ -105,7 +116,9 @@ impl Sizes {
             let calls = system.rules[rule].predicate_atoms();
             calls.fold(SizeSet::zero(bound), |sum, call| sum.sum(&predicates[call.predicate]))
         };
-        let created = |rule: RuleId| system.rules[rule].instance_atoms().count();
+        let created = |rule: RuleId| {
+            system.rules[rule].instance_atoms().filter(|atom| is_counted(atom.component)).count()
+        };
 
         let calls = Calls::new(system);
         let mut waits: IndexVec<RuleId, bool> = system.rules.iter().map(|_| false).collect();

@@ -1,11 +1,18 @@
 //! Compares instances of the corpus and of small models with counts made by hand.
 
+use itertools::Itertools;
+use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_test_support::{case, random, system};
-use paramcheck_rewriting_unfolding::enumerate::{smallest_size, smallest_tree, trees};
+use paramcheck_rewriting_unfolding::enumerate::{
+    Grammar, smallest_size, smallest_tree, trees, trees_with_counts,
+};
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
 use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
-use paramcheck_test_support::scale::seeds;
+use paramcheck_test_support::scale::{assert_enough, seeds};
 
 /// The numbers of components and transitions for each tree of the given size.
 fn shapes(system: &System, size: usize) -> Vec<(usize, usize)> {
@@ -127,5 +134,66 @@ fn trees_of_random_systems_are_valid_and_unique() {
         assert_eq!(check_tree(&system, &tree), Ok(()), "seed {seed}:\n{text}");
         assert_eq!(tree.size() as u64, smallest_size(&system), "seed {seed}:\n{text}");
         assert!(smallest.is_none_or(|size| size == tree.size()), "seed {seed}:\n{text}");
+    }
+}
+
+/// The number of components of each type.
+fn counts(system: &System, tree: &RewritingTree) -> Vec<usize> {
+    let mut counts = vec![0; system.types.len()];
+    for component in unfold(system, tree).components() {
+        counts[component.component_type.index()] += 1;
+    }
+    counts
+}
+
+#[test]
+fn the_trees_with_given_counts_are_those_of_their_size_that_have_them() {
+    let mut compared = 0;
+    for (seed, size) in seeds(100, 300).cartesian_product(1..=5) {
+        let Some((text, system)) = random::system(seed) else { continue };
+        let all = trees(&system, size).take(200).collect_vec();
+        if all.len() == 200 {
+            continue;
+        }
+
+        for (wanted, expected) in all.into_iter().into_group_map_by(|tree| counts(&system, tree)) {
+            let listed = trees_with_counts(&system, &wanted, &Budget::unlimited()).unwrap().collect_vec();
+            assert_eq!(listed, expected, "seed {seed}:\n{text}");
+            compared += 1;
+        }
+    }
+    assert_enough!(compared >= 200, "only {compared} comparisons");
+}
+
+#[test]
+fn a_drawn_tree_is_a_tree_of_the_system() {
+    let mut large = 0;
+    for seed in seeds(200, 300) {
+        let Some((text, system)) = random::system(seed) else { continue };
+        let random = &mut Random::new(seed);
+        let wanted = system.types.iter().map(|_| random.below(30) as usize).collect_vec();
+
+        let tree = Grammar::new(System::clone(&system)).unwrap().draw(&wanted, random);
+        assert_eq!(check_tree(&system, &tree), Ok(()), "seed {seed}:\n{text}");
+        large += usize::from(tree.size() >= 15);
+    }
+    assert_enough!(large >= 20, "only {large} large trees");
+}
+
+#[test]
+fn independent_types_get_exactly_the_wanted_counts() {
+    let types =
+        ["A", "B", "C", "D", "E"].map(|name| format!("component {name} {{ states s; init s; s -> s; }}"));
+    let system = system(&format!("{} system many A, many B, many C, many D, many E;", types.join(" ")));
+    let grammar = Grammar::new(System::clone(&system)).unwrap();
+
+    for wanted in [[100, 2, 2, 2, 2], [2, 2, 2, 2, 100], [50, 50, 50, 50, 50], [1, 7, 1, 300, 2]] {
+        assert_eq!(counts(&system, &grammar.draw(&wanted, &mut Random::new(0))), wanted);
+
+        // The work would not suffice to pass over the other trees of that size.
+        let budget = &Budget::unlimited().with_work(20_000);
+        let listed = &mut trees_with_counts(&system, &wanted, budget).unwrap();
+        assert_eq!(counts(&system, &listed.next_within(budget).unwrap().unwrap()), wanted);
+        assert_eq!(listed.next_within(budget), Ok(None));
     }
 }
