@@ -4,6 +4,7 @@
 //! that it can neither start a line nor control the terminal.
 
 mod bindings;
+mod folding;
 #[cfg(test)]
 mod tests;
 mod trace;

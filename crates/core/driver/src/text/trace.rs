@@ -6,11 +6,10 @@ use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 
 use super::bindings::{Binding, fold_arrays, join_records};
+use super::folding::omissions;
 use super::wrap::{HANGING, Margins, words};
 use super::{DEFAULT_WIDTH, INDENT, Style};
 
-/// The number of steps that are shown at each end of a long trace.
-const SHOWN_STEPS: usize = 30;
 /// The maximum number of agents in a state, and of lines for one of them, unless the state is shown in full.
 const MAX_ROWS: usize = 12;
 /// The number of lines that the agents of such a state share equally.
@@ -32,7 +31,7 @@ pub fn length(trace: &Trace) -> String {
 }
 
 /// Formats a trace: the initial state, each step with its effect, and the end of the run. Internal variables
-/// and the middle of a long trace are omitted unless [`Style::full`] is set. `indent` is in columns.
+/// and parts of a long trace are omitted unless [`Style::full`] is set. `indent` is in columns.
 pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
     let is_full = style.full;
     let margins = Margins { indent, width: style.width };
@@ -42,11 +41,12 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
         margins.wrap("initial state:") + &state(variables, &trace.initial, is_full, margins.indented(2));
 
     let digits = count.to_string().len();
-    let omitted =
-        if is_full || count <= 2 * SHOWN_STEPS + 1 { 0..0 } else { SHOWN_STEPS..count - SHOWN_STEPS };
+    let mut omissions = if is_full { Vec::new() } else { omissions(trace) }.into_iter().peekable();
     let mut values = trace.initial.clone();
     for (position, step) in trace.steps.iter().enumerate() {
-        let before = (!omitted.contains(&position)).then(|| values.clone());
+        omissions.next_if(|omission| omission.steps.end == position);
+        let omission = omissions.peek().filter(|omission| omission.steps.contains(&position));
+        let before = omission.is_none().then(|| values.clone());
         step.apply(&mut values);
         if trace.end == (End::Loop { from: position }) {
             text += &margins.wrap("cycle, repeated forever:");
@@ -58,8 +58,8 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
                 true => state(variables, &values, true, margins.indented(digits + 4)),
                 false => changes(variables, &before, &values, step, margins.indented(digits + 4)),
             };
-        } else if position == omitted.start {
-            text += &margins.wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")));
+        } else if let Some(omission) = omission.filter(|omission| omission.steps.start == position) {
+            text += &margins.wrap(&format!("… {} (--full shows them)", omission.text()));
         }
     }
 
