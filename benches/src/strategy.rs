@@ -114,7 +114,7 @@ fn unit_time(run: &Checked, method: &str) -> Option<f64> {
 /// Returns the time of a unit of work in each method. The runs need an idle machine.
 pub(crate) fn work(runs: &Runs) -> String {
     let mut table = "| Method | Models | µs per unit: lowest tenth | Median | Highest tenth |\n| --- | --: | --: | --: | --: |\n".to_owned();
-    for method in ["search", "bounds", "probe", "sets", "clauses", "recurrent-sets", "ranking", "equations"] {
+    for method in ["search", "swarm", "probe", "sets", "clauses", "recurrent-sets", "ranking", "equations"] {
         let mut times: Vec<_> = runs.values().filter_map(|run| unit_time(run, method)).collect();
         if times.is_empty() {
             continue;

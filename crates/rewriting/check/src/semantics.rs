@@ -439,13 +439,7 @@ impl<'a> Reference<'a> {
 
     /// Returns the first initial state that completes `partial`.
     fn first_completion(&self, partial: &State) -> Result<Option<State>, Halt> {
-        let mut first = None;
-        let stop_at_first = &mut |state| {
-            first = Some(state);
-            false
-        };
-        self.interpreter.initial_states(partial, stop_at_first).map_err(halted)?;
-        Ok(first)
+        self.interpreter.first_completion(partial).map_err(halted)
     }
 }
 

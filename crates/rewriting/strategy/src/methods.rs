@@ -12,9 +12,8 @@ use crate::tuning::rounds::ROUNDS;
 use crate::views::Problem;
 use crate::work::with_part;
 use Properties::{All, Liveness, Safety};
-use Start::{Each, Joint};
+use Start::{Each, Joint, Shared};
 
-mod bounds;
 pub mod clauses;
 mod clocks;
 mod equations;
@@ -27,13 +26,13 @@ pub mod recurrent_sets;
 mod relaxed;
 mod search;
 mod sets;
+mod swarm;
 mod z3;
 
 /// The methods in the order of their turns. `docs/internals/strategy.md` shows what each is worth.
 #[rustfmt::skip]
-pub(crate) const TABLE: [Row; 17] = [
+pub(crate) const TABLE: [Row; 18] = [
     Row { name: "search",         share: Some(3),  role: Search,     properties: All,      start: Joint(search::start) },
-    Row { name: "bounds",         share: Some(15), role: Search,     properties: All,      start: Each(bounds::start) },
     Row { name: "mona",           share: None,     role: SetProver,  properties: Safety,   start: Each(mona::start) },
     Row { name: "clauses",        share: Some(15), role: Prover,     properties: Safety,   start: Joint(clauses::start) },
     Row { name: "sets",           share: Some(8),  role: SetProver,  properties: Safety,   start: Each(sets::start) },
@@ -46,14 +45,18 @@ pub(crate) const TABLE: [Row; 17] = [
     Row { name: "z3",             share: None,     role: Solver,     properties: All,      start: Joint(z3::as_written) },
     Row { name: "z3",             share: Some(20), role: Solver,     properties: All,      start: Joint(z3::inferring) },
     Row { name: "lemmas",         share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
+    Row { name: "swarm",          share: Some(3),  role: Search,     properties: All,      start: Shared(swarm::runs) },
+    Row { name: "swarm",          share: Some(5),  role: Search,     properties: All,      start: Joint(swarm::searches) },
     Row { name: "clocks",         share: Some(8),  role: Search,     properties: Liveness, start: Each(clocks::start) },
     Row { name: "generalized",    share: None,     role: Prover,     properties: All,      start: Joint(generalized::start) },
-    Row { name: "probe",          share: Some(5),  role: Search,     properties: All,      start: Each(probe::start) },
+    Row { name: "probe",          share: Some(5),  role: Search,     properties: Safety,   start: Each(probe::start) },
 ];
 
 /// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
 pub(crate) const PARTS: [&str; 13] = [
     "search/exhaustive",
+    "swarm/random",
+    "swarm/exhaustive",
     "probe/ic3",
     "clauses/orders",
     "sets/control",
@@ -134,6 +137,8 @@ pub(crate) enum Start {
     Each(for<'p, 's> fn(&'p Problem<'s>) -> Method<'p, 's>),
     /// The properties have one state. Safety properties also take their turns together, with one share.
     Joint(for<'p, 's> fn(&'p Problem<'s>) -> JointMethod<'p, 's>),
+    /// The properties have one state, and all take their turns together, with one share.
+    Shared(for<'p, 's> fn(&'p Problem<'s>) -> JointMethod<'p, 's>),
 }
 
 impl Row {

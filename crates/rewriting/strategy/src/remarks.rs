@@ -11,7 +11,7 @@ use crate::Status;
 use crate::fairness::{granted, strongest};
 use crate::instances::sweep::Query;
 use crate::task::Task;
-use crate::views::{Probe, Problem};
+use crate::views::Problem;
 
 /// The allowance of each search, in states.
 const STATES: usize = 10_000;
@@ -69,7 +69,7 @@ pub fn more_fairness(
         let assumption = Assumption::PerAction(fairness);
         let mut query = problem.query(task);
         query.assumptions = vec![assumption.clone()];
-        violating = match problem.search_instance(tree, query, 10 * STATES, Probe::Exhaustive, budget).ok()? {
+        violating = match problem.search_instance(tree, query, 10 * STATES, budget).ok()? {
             Status::Violated(_) => Some(tree.clone()),
             Status::Proved(()) if problem.subject.protocol.has_value_sorts() => return None,
             Status::Proved(()) => smallest_violation(problem, task, assumption, budget),

@@ -394,7 +394,7 @@ impl<'p, 's> Scheduler<'p, 's> {
             let mut names = due.iter().map(|position| &self.tasks[*position].property.name);
             debug!("{}: round {} allows {allowance:?} for {}", row.name, slot.round, names.join(", "));
             let (attempts, cost) = run(slot, allowance, budget, |turn| match row.start {
-                Start::Joint(start) => {
+                Start::Joint(start) | Start::Shared(start) => {
                     let method = state.joint.get_or_insert_with(|| start(self.problem));
                     method(&mut self.tasks, due, turn).unwrap_or_else(|ending| vec![Err(ending); due.len()])
                 }
@@ -432,7 +432,7 @@ impl<'p, 's> Scheduler<'p, 's> {
                 continue;
             }
             match (row.start, task.goal) {
-                (Start::Joint(_), Goal::Safety(_)) => together.push(position),
+                (Start::Joint(_), Goal::Safety(_)) | (Start::Shared(_), _) => together.push(position),
                 _ => alone.push(position),
             }
         }

@@ -31,6 +31,7 @@ use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::theory::NoTheory;
 
 use crate::instances::encoded::Violated;
+use crate::instances::random::swarm::Coverage;
 use crate::instances::sweep::{Query, Tally, Totals, Unsearched, only_on_instances};
 use crate::subject::{Invalid, Subject};
 use crate::tuning::rounds::{ROUNDS, SMT_ROUND};
@@ -65,6 +66,8 @@ pub struct Task<'a> {
     pub gap: Option<Unsearched>,
     /// Further instances that have no counterexample.
     pub cleared: Vec<RewritingTree>,
+    /// The random runs that have found no counterexample.
+    pub random_runs: Coverage,
     /// The instances in which a prover could not exclude a violation.
     pub suspects: Vec<RewritingTree>,
     /// The levels below the granted fairness that do not suffice, each with an instance that shows it.
@@ -370,6 +373,7 @@ impl<'a> Task<'a> {
             explored: Explored::default(),
             gap: None,
             cleared: Vec::new(),
+            random_runs: Coverage::default(),
             suspects: Vec::new(),
             refuted_levels: BTreeMap::new(),
             violating_numbers: BTreeMap::new(),

@@ -50,22 +50,24 @@ pub(crate) mod rounds {
 pub(crate) mod probes {
     /// The first round with such searches. Most proofs come before.
     pub(crate) const FIRST_ROUND: usize = 2;
-    /// Exhaustive searches and random runs get one of this many parts of a turn.
-    pub(crate) const EARLY_PARTS: u64 = 8;
     /// One instance gets one of this many parts of the limit on states.
     pub(crate) const STATE_PARTS: usize = 3;
 }
 
-/// The searches with large bounds.
-pub(crate) mod bounds {
-    /// The least constant for which they begin at once. The search in order of size gets beyond smaller ones by itself.
-    pub(crate) const LARGE_CONSTANT: usize = 3;
-    /// After its first bounds, an instance gets one of this many parts of the limit on states.
-    pub(crate) const RAISED_PARTS: usize = 15;
-    /// The allowance of the random runs in one instance, in states.
-    pub(crate) const RANDOM_STATES: usize = 3_000;
-    /// The number of components and values whose unfolding is one unit of work.
-    pub(crate) const VALUES_PER_UNIT: usize = 100;
+/// The searches of instances that are drawn at random.
+pub(crate) mod swarm {
+    /// A random run gets one of this many parts of a turn. Its steps may take half of that.
+    pub(crate) const RUN_PARTS: u64 = 2;
+    /// The first round with exhaustive searches. Most proofs come before.
+    pub(crate) const FIRST_SEARCH_ROUND: usize = 2;
+    /// An exhaustive search gets one of this many parts of a turn.
+    pub(crate) const SEARCH_PARTS: u64 = 3;
+    /// The maximum number of instances that one turn draws for them.
+    pub(crate) const MAX_DRAWS: usize = 100;
+    /// The number of draws, for each type that can grow, after which the instances get one more component.
+    pub(crate) const DRAWS_PER_TYPE: usize = 3;
+    /// The work of a turn that the scheduler does not limit. It is about that of all rounds together.
+    pub(crate) const UNLIMITED_TURN: u64 = 8_000;
 }
 
 /// The search for lassos that repeat at later times.

@@ -28,7 +28,6 @@ pub(crate) use generalized::GeneralizedView;
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
 pub(crate) use relaxed::RelaxedView;
-pub(crate) use search::{Probe, USUAL_COUNT};
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
@@ -195,6 +194,12 @@ impl<'s> Problem<'s> {
         let is_wanted = self.tuning.is_unrestricted() && !self.tuning.skips("search/exhaustive");
         let is_finite = largest_size(self.subject.architecture()) == Some(*self.sizes().end());
         is_wanted && is_finite && pinning::keeps_all_runs(self.subject)
+    }
+
+    /// Whether the searches of single instances have to wait for `search`. That gets to all instances of a finite family,
+    /// unless they have too many states even for a turn that `is_unlimited`. It also finds the first initial state.
+    pub(crate) fn awaits_search(&self, is_unlimited: bool) -> bool {
+        self.is_exhaustible() && !is_unlimited || self.lacks_start()
     }
 
     /// Whether a safety property is about the states of components that interact, whatever guards these have. Sets of

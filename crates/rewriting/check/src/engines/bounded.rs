@@ -3,19 +3,21 @@
 //! Nothing is proved. Random runs need neither the initial states nor the successors of a state to be listed.
 
 use itertools::Itertools;
-use paramcheck_base::index::IndexVec;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verdict::programs::bounded;
 use paramcheck_checker::verdict::simulation::simulate;
 use paramcheck_checker::{Declined, Finding, Limits, Space, commands, needs_all_runs};
 use paramcheck_interface::{Bug, Decided, Failure, Options, PropertyId, Reason};
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::instances::encoded::{Finder, Violated, search_limits};
+use paramcheck_rewriting_strategy::instances::encoded::{Violated, search_limits};
 use paramcheck_rewriting_strategy::instances::ground::{Ground, Task};
 use paramcheck_rewriting_strategy::instances::initial::initial_state;
-use paramcheck_rewriting_strategy::instances::interned::InternedSpace;
+use paramcheck_rewriting_strategy::instances::interpreted::InterpretedSpace;
+use paramcheck_rewriting_strategy::instances::random::family::representation;
+use paramcheck_rewriting_strategy::instances::random::shrink::with_fewer_steps;
 use paramcheck_rewriting_strategy::instances::safety::not_built;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::subject::obligations;
@@ -58,11 +60,15 @@ impl Engine for Bounded<'_> {
         let mut progress = Vec::new();
         for &id in properties {
             let goal = model.get(id)?.1;
-            let is_liveness = matches!(goal, Goal::Temporal(temporal) if temporal.goal().is_some());
+            let needs_cycles = match goal {
+                Goal::Safety(_) => false,
+                Goal::Temporal(temporal) if temporal.is_possibility() => self.options.simulate.is_none(),
+                Goal::Temporal(temporal) => temporal.goal().is_some(),
+            };
             progress.push(Progress {
                 id,
                 goal,
-                finding: is_liveness.then(|| Finding::unknown(needs_all_runs())),
+                finding: needs_cycles.then(|| Finding::unknown(needs_all_runs())),
             });
         }
 
@@ -119,47 +125,42 @@ impl Bounded<'_> {
         if matches!(initial_state(instance, budget), Ok(None)) {
             return Ok(Vec::new());
         }
-        let all_tasks = || {
-            open.iter().map(|property| tasks(self.model, instance, property.goal)).flatten_ok().try_collect()
-        };
 
-        if !instance.is_interned() {
-            match Ground::new(instance, all_tasks()?, budget) {
+        // This also rejects a property that names a component that the instance lacks.
+        let goals = open.iter().map(|property| property.goal).collect_vec();
+        let all_tasks =
+            goals.iter().map(|goal| tasks(self.model, instance, goal)).flatten_ok().try_collect()?;
+
+        if !instance.is_interned() && self.options.simulate.is_none() {
+            match Ground::new(instance, all_tasks, budget) {
                 Ok(ground) => {
-                    return self.search(
-                        &*commands::space(Box::new(&ground), &self.options, budget)?,
-                        &ground.tasks,
-                        net,
-                        open,
-                        budget,
-                    );
+                    assert_eq!(ground.tasks.len(), open.len(), "only liveness has several obligations");
+                    let space = commands::space(Box::new(&ground), &self.options, budget)?;
+                    return self.search(&*space, net, open, budget);
                 }
                 Err(NotBuilt::TooManyCases(_)) if subject.can_intern() => {}
                 Err(reason) => return Err(not_built(reason).into()),
             }
         }
 
-        let instance =
-            &subject.represented(net, Some(Representation::interned()), budget).map_err(not_built)?;
-        let space = InternedSpace { instance, tasks: all_tasks()?, budget };
-        self.search(&space, &space.tasks, net, open, budget)
+        let instance = &subject.represented(net, Some(representation(subject)), budget).map_err(not_built)?;
+        self.search(&InterpretedSpace::new(subject, instance, &goals, budget)?, net, open, budget)
     }
 
-    /// Searches the instance of `net`, which has one task for each open property.
+    /// Searches the instance of `net`. The `space` knows each open property by its position.
     fn search(
         &self,
         space: &dyn Space<Violated>,
-        tasks: &IndexVec<PropertyId, Task>,
         net: &Net,
         open: &[&mut Progress<'_>],
         budget: &Budget,
     ) -> Result<Vec<Finding<Violated>>, Declined> {
-        assert_eq!(tasks.len(), open.len(), "only liveness has several obligations");
         let options = &self.options;
-        let ids = tasks.indices().collect_vec();
+        let ids = (0..open.len()).map(PropertyId::new).collect_vec();
         if options.simulate.is_some() {
-            let fault = ids.iter().copied().find(|id| matches!(tasks[*id], Task::Safety(Violation::Fault)));
-            return simulate(space, &ids, fault, options, budget);
+            let fault =
+                open.iter().position(|property| matches!(property.goal, Goal::Safety(Violation::Fault)));
+            return simulate(space, &ids, fault.map(PropertyId::new), options, budget);
         }
 
         let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
@@ -176,10 +177,11 @@ impl Bounded<'_> {
     fn result(&self, id: PropertyId, finding: Finding<Violated>, budget: &Budget) -> Decided {
         let (property, goal) = self.model.get(id)?;
         let mut result = match finding.status? {
-            Status::Violated(found) => {
-                let finder = if self.options.simulate.is_some() { Finder::RandomWalk } else { found.finder };
-                counterexample::result(self.model, property, goal, Violated { finder, ..found }, budget)?
-                    .result
+            Status::Violated(mut found) => {
+                if !found.finder.is_exhaustive() {
+                    found = with_fewer_steps(self.model.subject(), goal, found, budget);
+                }
+                counterexample::result(self.model, property, goal, found, budget)?.result
             }
             Status::Unknown(why) => self.model.result(property, goal, why.into()),
             Status::Proved(_) => unreachable!("bounded runs prove nothing"),

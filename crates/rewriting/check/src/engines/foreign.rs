@@ -11,6 +11,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::encoded::{Violated, Wanted, search_limits};
 use paramcheck_rewriting_strategy::instances::ground::Ground;
+use paramcheck_rewriting_strategy::instances::random::shrink::with_fewer_steps;
 use paramcheck_rewriting_strategy::instances::safety::not_built;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_unfolding::net::Net;
@@ -103,8 +104,14 @@ impl Foreign<'_> {
                 ),
                 _ => self.by_commands(&unfolded, &property.name, goal, budget).or_else(Declined::finding)?,
             };
-            let finding =
-                finding.map(|found| Ok(counterexample::result(model, property, goal, found, budget)?.result));
+            let finding = finding.map(|found| {
+                // The finding has its own remark if a shorter counterexample may exist.
+                let shorter = Violated {
+                    finder: found.finder,
+                    ..with_fewer_steps(model.subject(), goal, found, budget)
+                };
+                Ok(counterexample::result(model, property, goal, shorter, budget)?.result)
+            });
             if let Ok(Status::Violated(mut result)) = finding.status {
                 model.subject().announce_violation(property, budget);
                 result.remarks.extend(finding.remarks);

@@ -140,7 +140,7 @@ pub(crate) fn prove_all_sizes(
     }
 
     // A counterexample of another size is neither searched for, nor recorded as a violation.
-    let skip = ["search,bounds,probe"].into_iter().chain(options.skip).join(",");
+    let skip = ["search,swarm,clocks,probe"].into_iter().chain(options.skip).join(",");
     let detached = Budget { progress: Progress::default(), ..budget.clone() };
     let family =
         RewritingModel { selected: None, has_default_bound: false, scope: OnceLock::new(), ..model.clone() };

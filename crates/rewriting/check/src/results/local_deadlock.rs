@@ -4,10 +4,8 @@
 pub(crate) mod continuation;
 
 use itertools::Itertools;
-use paramcheck_base::limits::{Budget, Progress};
-use paramcheck_interface::{
-    Advice, CheckResult, Inclusion, Kind, Options, Property, Selection, Status, Stuck,
-};
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::{Advice, CheckResult, Status, Stuck};
 use paramcheck_rewriting_protocol::codes::STUCK_COMPONENT;
 use paramcheck_rewriting_protocol::condition::{Rewriter, StepKind};
 use paramcheck_rewriting_protocol::instance::{Instance, State, component, reference};
@@ -21,10 +19,11 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::{Demand, Obligation};
 use paramcheck_rewriting_ranking::examples::Example;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::encoded::Run;
+use paramcheck_rewriting_strategy::instances::encoded::{Run, Violated};
 use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
+use paramcheck_rewriting_strategy::instances::random::shrink::shrunk;
+use paramcheck_rewriting_strategy::instances::random::swarm::Swarm;
 use paramcheck_rewriting_strategy::instances::sizes::searched_sizes;
-use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_rewriting_unfolding::unfold::unfold;
@@ -35,9 +34,8 @@ use crate::model::words::listed;
 use crate::model::{RewritingModel, sizes};
 use crate::semantics::termination::{self, is_sink, state_suffices};
 
-/// The allowance of the search for a stuck component, in states, and its work, in budget checks.
-const STATES: usize = 3_000;
-const WORK: u64 = 600;
+/// The number of selected instances over which these runs are spread.
+const SELECTED_INSTANCES: usize = 20;
 
 /// The number of instances whose first state is examined for idle components, and the work for all of them.
 const IDLE_INSTANCES: usize = 6;
@@ -50,45 +48,49 @@ pub(crate) struct StuckComponent {
     tree: RewritingTree,
 }
 
-/// Searches the smallest instances briefly for a stuck component.
+/// Searches briefly for a stuck component.
 pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option<StuckComponent> {
     let local = LocalDeadlock::new(&model.protocol).filter(|_| !model.dialect.is_imported)?;
     let local = without_sinks(&model.protocol, &local);
     search(model, local.clone(), budget)?;
 
     // This property takes longer to build, and few models get here.
-    let stuck = search(model, without_ends(&model.protocol, local), budget)?;
-
-    // If a slice lacks the property, it omits a variable of some component. A step may still change that.
-    let Some(whole) = model.whole.as_ref().filter(|_| model.find(LOCAL_DEADLOCK).is_none()) else {
-        return Some(stuck);
-    };
-    let selection = Selection::PerType(sizes::by_name(&model.core.system, &stuck.tree).into_iter().collect());
-    let confirmed = stuck_component(&whole.restricted(&selection, None, budget).ok()?, budget)?;
-    Some(StuckComponent { name: confirmed.name, ..stuck })
-}
-
-/// Searches briefly for a violation of a variant of `local_deadlock`.
-fn search(model: &RewritingModel, local: LocalDeadlock, budget: &Budget) -> Option<StuckComponent> {
-    let goal = Goal::Temporal(Temporal::LocalDeadlock(local));
-    let subject = model.subject();
-    let signature = subject.signature([&goal]);
-    let instances = match &model.selected {
-        Some(selected) => selected.all(&model.core.system, signature),
-        None => Enumeration::new(subject.architecture(), searched_sizes(subject.protocol), signature),
-    };
-
-    // The verdict of this search is not the user's.
-    let budget = &Budget { progress: Progress::default(), ..budget.with_work(WORK) };
-    let property = Property::new(LOCAL_DEADLOCK, Kind::Error, "", Inclusion::OnRequest);
-    let mut queries = [Query::new(&property, &goal)];
-    let sweep = Sweep { subject, options: Options::default(), is_selected: false };
-    sweep.pass(instances, Some(STATES), &mut queries, &mut Observations::default(), budget).ok()?;
-
-    let violated = queries[0].result.take()?.ok()?;
+    let local = without_ends(&model.protocol, local);
+    let mut violated = search(model, local.clone(), budget)?;
+    if model.selected.is_none() {
+        violated = shrunk(model.subject(), &Goal::Temporal(Temporal::LocalDeadlock(local)), violated, budget);
+    }
     let Run::Lasso(refutation) = &violated.run else { unreachable!("the property is temporal") };
     let name = violated.net.components()[refutation.component?].name.clone();
     Some(StuckComponent { name, tree: violated.net.tree().clone() })
+}
+
+/// Takes a few random runs, until one violates a variant of `local_deadlock`.
+fn search(model: &RewritingModel, local: LocalDeadlock, budget: &Budget) -> Option<Violated> {
+    let goal = &Goal::Temporal(Temporal::LocalDeadlock(local));
+    let subject = model.subject();
+    let mut swarm = Swarm::new(subject, 0)?;
+    let work = (LEAST_WORK + WORK_PER_SCALE * swarm.total_scale() as u64).min(MAX_WORK);
+
+    let mut selected = Vec::new();
+    if let Some(selection) = &model.selected {
+        let mut instances = selection.all(&model.core.system, subject.signature([goal]));
+        while selected.len() < SELECTED_INSTANCES
+            && let Some(net) = instances.next(budget).ok()?
+        {
+            selected.push(net);
+        }
+    }
+
+    let budget = &budget.with_work(work);
+    let mut nets = selected.iter().map(AsRef::as_ref).cycle();
+    while budget.check().is_ok() {
+        let trial = budget.bounded(work / 2, |budget| swarm.run(&[goal], nets.next(), budget));
+        if let Some(violated) = trial.and_then(|mut trial| trial.violated.remove(0)) {
+            return Some(violated);
+        }
+    }
+    None
 }
 
 /// Returns the property in which a component may also stop in a state that nothing leaves. That is probably intended.

@@ -16,6 +16,7 @@ use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_strategy::instances::random::swarm::Coverage;
 use paramcheck_rewriting_strategy::instances::sizes::{
     Counts, balanced_counts, counts_of, is_within, leaves_room,
 };
@@ -30,6 +31,7 @@ use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_unfolding::enumerate::nearest_sizes;
 use paramcheck_rewriting_unfolding::term::print_term;
 use paramcheck_rewriting_unfolding::unfold::unfold;
+use paramcheck_text::counts::{grouped, plural};
 use serde_json::json;
 
 use super::induction::liveness::add_gap;
@@ -236,6 +238,7 @@ pub(crate) fn result(
         result.details.extend(fairness::declared(model));
     }
     result.details.extend(explored);
+    result.details.extend(random_runs(model, &task.random_runs));
 
     // A check of selected sizes needs all values of the parameters.
     let has_all_values = problem.seen.borrow().starts.pinned.is_empty()
@@ -245,6 +248,24 @@ pub(crate) fn result(
     }
     other_numbers::add(model, problem.tuning, task, &mut result, budget);
     result
+}
+
+/// Describes the extent of the random runs, if there were any.
+fn random_runs(model: &RewritingModel, coverage: &Coverage) -> Option<Detail> {
+    let Coverage { runs, counts, steps } = coverage;
+    if *runs == 0 {
+        return None;
+    }
+
+    let system = &*model.core.system.without_bounds();
+    let mut text = format!("{}, of up to {}", grouped(*runs), plural(*steps, "step"));
+    if counts.iter().any(|count| *count > 0) {
+        text += &format!(", with {}", sizes::up_to_counts(system, counts));
+    }
+
+    let names = system.types.iter().map(|ty| ty.name.clone());
+    let sizes: serde_json::Map<_, _> = names.zip(counts.iter().copied().map_into()).collect();
+    Some(Detail::new("random-runs", text).with_value(json!({ "runs": runs, "steps": steps, "sizes": sizes })))
 }
 
 /// Whether the built-in provers have not computed some arithmetic.

@@ -184,7 +184,7 @@ const CASES: [Case; 16] = [
 fn for_all_sizes(text: &str, property: &str) -> CheckResult {
     let mut model = model(text, &Settings::default());
     let selected = select(&mut *model, &[Request { text: property.to_owned(), kind: None }]);
-    let options = Options { max_states: Some(200), skip: Some("probe,bounds"), ..Options::default() };
+    let options = Options { max_states: Some(200), skip: Some("swarm,probe"), ..Options::default() };
     let results = check_all(&*model, &selected.properties, &Plan::default(), &options, &Budget::unlimited());
     results.unwrap().remove(0).unwrap()
 }

@@ -39,7 +39,7 @@ use paramcheck_text::source::SourceFile;
 use crate::suite::ALL;
 
 /// The searches that would find a counterexample before a wrong proof.
-const SEARCHES: &str = "search,bounds,probe";
+const SEARCHES: &str = "search,swarm,probe";
 
 fn source(text: &str) -> Arc<SourceFile> {
     Arc::new(SourceFile::new("model.rws", text))

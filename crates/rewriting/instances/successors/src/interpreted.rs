@@ -276,8 +276,9 @@ impl Labeled for Runs<'_> {
                 }
                 Atom::Target(target) => {
                     self.satisfies(&target.condition, state)? || {
-                        let steps = steps(interpreter, state).map_err(|stop| self.halt(stop))?;
-                        target.is_changed(&unpack(interpreter, state), &steps)
+                        let state = &unpack(interpreter, state);
+                        let steps = target.continuation.steps(interpreter, state).map_err(|stop| self.halt(stop))?;
+                        target.is_changed(state, &steps)
                     }
                 }
                 Atom::Step(..) => false,

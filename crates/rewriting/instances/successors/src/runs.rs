@@ -83,17 +83,18 @@ fn changes<'a>(
         return Box::new(move |packed| {
             let interpreter = Interpreter::new(instance, &budget);
             let state = system.unpack(packed);
-            let steps = interpreter.steps(&state, &interpreter.known(&state)).ok()?;
+            let steps = target.continuation.steps(&interpreter, &state).ok()?;
             Some(target.is_changed(&state, &steps))
         });
     }
 
+    let is_allowed = system.commands.iter().map(|it| target.continuation.allows(instance, it.origin)).collect_vec();
     Box::new(move |packed| {
         let value =
             |state: &Packed, slot: &SlotId| system.layout.value(state.words(), Idx::new(slot.index()));
         let mut is_changed = false;
-        let expanded = system.successors(packed, None, &mut Default::default(), &mut |_, next| {
-            is_changed |= target.slots().iter().any(|slot| value(&next, slot) != value(packed, slot));
+        let expanded = system.successors(packed, None, &mut Default::default(), &mut |command, next| {
+            is_changed |= is_allowed[command as usize] && target.slots().iter().any(|slot| value(&next, slot) != value(packed, slot));
             if is_changed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let is_complete = matches!(expanded.halt, None | Some(Halt::Fault(..)));

@@ -46,6 +46,9 @@ pub const UNIT: i64 = 1 << 32;
 /// The value of a slot whose initial value has not been chosen.
 pub const UNSET: i64 = i64::MIN;
 
+/// The number of operations after which the interpreter checks its budget.
+pub const OPERATIONS_PER_CHECK: u64 = 4_096;
+
 /// The maximum number of steps from one state, and of values for one choice.
 const MAX_STEPS: usize = 1 << 20;
 
@@ -130,8 +133,8 @@ pub struct Interpreter<'a> {
     /// The instance.
     pub instance: &'a Instance<'a>,
     budget: Budget,
-    /// The number of operations since the budget was checked.
-    work: Cell<u32>,
+    /// The number of operations so far.
+    work: Cell<u64>,
     /// See [`Interpreter::with_numbers`].
     has_numbers: bool,
     selection: Selection,
@@ -154,13 +157,28 @@ impl<'a> Interpreter<'a> {
 
     /// Returns the number of operations that the budget has not been charged for yet.
     pub fn uncharged_work(&self) -> usize {
-        self.work.get() as usize
+        (self.work.get() % OPERATIONS_PER_CHECK) as usize
+    }
+
+    /// Returns the number of operations so far.
+    pub fn operations(&self) -> u64 {
+        self.work.get()
+    }
+
+    /// Counts some work of the caller as this number of `operations`.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn spend(&self, operations: usize) -> Result<(), Stop> {
+        let before = self.work.replace(self.work.get() + operations as u64);
+        let checks = self.work.get() / OPERATIONS_PER_CHECK - before / OPERATIONS_PER_CHECK;
+        if checks > 0 { self.budget.spend(checks - 1) } else { Ok(()) }
     }
 
     #[inline]
     fn tick(&self) -> Result<(), Stop> {
-        self.work.set((self.work.get() + 1) % 4_096);
-        if self.work.get() == 0 { self.budget.check() } else { Ok(()) }
+        self.work.set(self.work.get() + 1);
+        if self.work.get().is_multiple_of(OPERATIONS_PER_CHECK) { self.budget.check() } else { Ok(()) }
     }
 
     /// Returns the values of each sort in `state`.
@@ -340,8 +358,16 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// An `init` condition has a fault, or the budget is exhausted.
     pub fn first_initial_state(&self) -> Result<Option<State>, Halt> {
+        self.first_completion(&self.partial())
+    }
+
+    /// Returns the first initial state that completes `partial`, if there is any.
+    ///
+    /// # Errors
+    /// An `init` condition has a fault, or the budget is exhausted.
+    pub fn first_completion(&self, partial: &State) -> Result<Option<State>, Halt> {
         let mut first = None;
-        self.initial_states(&self.partial(), &mut |state| {
+        self.initial_states(partial, &mut |state| {
             first = Some(state);
             false
         })?;
@@ -419,7 +445,7 @@ impl<'a> Interpreter<'a> {
         let action = &protocol.actions[id];
         let sums = if self.has_numbers { protocol.numbers.sums_of(&action.name) } else { &[] };
         if self.instance.is_interned() {
-            return self.arguments(action, state, known, &mut |arguments, known| {
+            return self.arguments(action, &[], state, known, &mut |arguments, known| {
                 let attempt = Attempt {
                     origin: Origin::Action(id),
                     arguments,

@@ -24,7 +24,7 @@ use crate::instances::foreign::run_verifier;
 use crate::instances::initial::has_initial_fault;
 use crate::instances::net::{self, ExpansionNet};
 use crate::instances::safety::{self, Counterexample, Searched, Violation, no_system, not_built, search};
-use crate::instances::temporal::Refutation;
+use crate::instances::temporal::{Lasso, Refutation};
 use crate::subject::{Invalid, Subject};
 
 /// The values of `--reduction`.
@@ -78,6 +78,15 @@ pub enum Run {
     Lasso(Refutation),
 }
 
+impl Run {
+    /// Returns the number of steps, with one round of a cycle.
+    pub(crate) fn len(&self) -> usize {
+        match self {
+            Run::Steps(run) | Run::Lasso(Refutation { lasso: Lasso { run, .. }, .. }) => run.steps.len(),
+        }
+    }
+}
+
 /// A kind of search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Finder {
@@ -89,6 +98,13 @@ pub enum Finder {
     Heuristic,
     /// A random walk, in an instance that may be larger than necessary.
     RandomWalk,
+}
+
+impl Finder {
+    /// Whether its counterexample is a shortest one in its instance.
+    pub fn is_exhaustive(self) -> bool {
+        matches!(self, Finder::BreadthFirst | Finder::SingleInstance)
+    }
 }
 
 /// An instance as guarded commands.

@@ -144,7 +144,8 @@ fn least_admitted(protocol: &Protocol, weights: &[i128], limit: usize) -> usize 
     open.start
 }
 
-fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
+/// Whether the assumptions may allow these numbers of components and values.
+pub(crate) fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
     let mut rows = Vec::new();
     for (position, &count) in counts.iter().enumerate().filter(|_| protocol.parameters.conditions > 0) {
         for sign in [1, -1] {

@@ -2,13 +2,13 @@
 
 mod export;
 pub mod prover;
-mod walk;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Phase, Stop};
+use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
@@ -19,11 +19,12 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_temporal::system::End;
 
 use self::prover::{ClauseProver, Searched, proved_claims, stated_lemmas};
-use self::walk::Walk;
 use crate::instances::bounds::is_doubtful;
 use crate::instances::encoded::{Finder, Run, Violated};
+use crate::instances::safety::recheck;
 use crate::methods::{JointMethod, Turn};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
 use crate::tuning::rounds::{DEADLOCK_DIAGNOSIS_ROUND, SECOND_DIAGNOSIS_ROUND};
@@ -340,24 +341,32 @@ impl<'p, 's> Search<'p, 's> {
         Proof::Invariant(Box::new(Proved { clauses, ..Proved::default() }), None).into()
     }
 
-    /// Returns a shortest counterexample if one is within reach, or else replays a random walk.
-    fn violated(&self, task: &Task<'_>, tree: &RewritingTree, run: &Walk, budget: &Budget) -> Attempt {
+    /// Replays a random walk, in which each state but the first comes with the command that leads to it, and shrinks it.
+    fn violated(
+        &self,
+        task: &Task<'_>,
+        tree: &RewritingTree,
+        walk: &[(Option<Action>, Packed)],
+        budget: &Budget,
+    ) -> Attempt {
         let subject = self.problem.subject;
-        if let Some(smaller) = self.problem.smaller_counterexample(task, tree, budget)? {
-            return Ok(smaller.into());
-        }
-
-        let budget = &budget.for_evidence();
-        let net = &try_unfold(subject.architecture(), tree, MAX_TRANSITIONS, budget)
+        let evidence = &budget.for_evidence();
+        let net = &try_unfold(subject.architecture(), tree, MAX_TRANSITIONS, evidence)
             .map_err(|_| Ending::Exhausted)?;
-        let instance = &subject.instance(net, budget).map_err(|_| Ending::Exhausted)?;
+        let instance = &subject.instance(net, evidence).map_err(|_| Ending::Exhausted)?;
         let system =
-            &ProtocolSystem::without_initial_states(instance, budget).map_err(|_| Ending::Exhausted)?;
-        let interpreter = &Interpreter::new(instance, budget);
-        let run = walk::counterexample(interpreter, system, run.clone(), task.violation())??;
+            &ProtocolSystem::without_initial_states(instance, evidence).map_err(|_| Ending::Exhausted)?;
+
+        let commands = walk.iter().skip(1).map(|(command, _)| *command).chain([None]);
+        let positions = walk.iter().map(|(_, state)| state.clone()).zip(commands).collect();
+        let walk = paramcheck_explicit::result::Run { positions, end: End::Open };
+
+        let interpreter = &Interpreter::new(instance, evidence);
+        let run = recheck(interpreter, system, &walk, task.violation())??;
         if is_doubtful(interpreter, task.violation(), run.last())? {
             return Err(Ending::Exhausted);
         }
-        Ok(Violated { finder: Finder::RandomWalk, ..Violated::new(instance, Run::Steps(run)) }.into())
+        let found = Violated { finder: Finder::RandomWalk, ..Violated::new(instance, Run::Steps(run)) };
+        Ok(self.problem.shrunk(task, found, budget)?.into())
     }
 }

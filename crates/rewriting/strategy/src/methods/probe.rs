@@ -1,24 +1,21 @@
-//! Searches single instances beyond the reach of the search in order of size: those with two or three components of
-//! each type, the smallest that the assumptions allow, and those in which a prover could not exclude a violation.
+//! Searches single instances with too many states to list: for the state that no set of states excludes, and with IC3.
 //!
-//! None of these searches can be resumed, so the method saves most of its share for its last turn.
+//! Neither search can be resumed, so the method saves most of its share for its last turn.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Reason, Unknown};
-use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::nets::system::Reach;
 
 use crate::Status;
-use crate::instances::encoded::Finder;
 use crate::instances::explorer::Explorer;
 use crate::methods::{Method, Turn};
 use crate::recheck::recheck;
 use crate::task::{Attempt, Decision, Ending, Obstacle, Task, require};
-use crate::tuning::probes::{EARLY_PARTS, FIRST_ROUND, STATE_PARTS};
+use crate::tuning::probes::{FIRST_ROUND, STATE_PARTS};
 use crate::verdict::not_proved;
-use crate::views::{Probe, Problem};
+use crate::views::Problem;
 use crate::work::{INSTANCES, metered, with_part};
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
@@ -29,26 +26,17 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     })
 }
 
-/// The search of one instance by one engine.
-#[derive(Clone, PartialEq, Eq)]
-struct Job {
-    tree: RewritingTree,
-    probe: Probe,
-}
-
 struct Search<'p, 's> {
     problem: &'p Problem<'s>,
-    /// The jobs that more work would not help.
-    finished: Vec<Job>,
+    /// The instances in which more work would not help IC3.
+    finished: Vec<RewritingTree>,
     /// Whether the search for the potential counterexample of `sets` has lacked work.
     is_suspect_open: bool,
 }
 
 impl Search<'_, '_> {
     fn resume(&mut self, task: &mut Task<'_>, turn: &Turn<'_>) -> Attempt {
-        // `search` gets to all instances of a finite family, unless they have too many states.
-        let is_covered = self.problem.is_exhaustible() && !turn.is_unlimited;
-        if turn.round < FIRST_ROUND || is_covered || self.problem.lacks_start() {
+        if turn.round < FIRST_ROUND || self.problem.awaits_search(turn.is_unlimited) {
             return Err(Ending::Postponed);
         }
         if let Some(decision) =
@@ -57,34 +45,15 @@ impl Search<'_, '_> {
             return Ok(decision);
         }
 
-        let is_safety = matches!(task.goal, Goal::Safety(_));
-        let jobs = self.jobs(
-            task,
-            if is_safety { &[Probe::Exhaustive, Probe::RandomRuns] } else { &[Probe::Exhaustive] },
-        );
-        let parts = if turn.is_last() && !is_safety { 1 } else { EARLY_PARTS };
-        let early = turn.budget.work.left() / parts;
-        for job in &jobs {
-            if let Some(decision) =
-                turn.budget.bounded(early / jobs.len() as u64, |budget| self.run(job, task, budget))?
-            {
-                return Ok(decision);
-            }
+        // IC3 takes as long as a hard proof.
+        if turn.is_last()
+            && !self.problem.tuning.skips("probe/ic3")
+            && let Some(decision) = self.run_ic3(task, turn.budget)?
+        {
+            return Ok(decision);
         }
 
-        // IC3 takes as long as a hard proof. It begins with the largest instance, which usually has the runs of the others.
-        if turn.is_last() && is_safety && !self.problem.tuning.skips("probe/ic3") {
-            for job in self.jobs(task, &[Probe::Ic3]).iter().rev() {
-                if let Some(decision) = self.run(job, task, turn.budget)? {
-                    return Ok(decision);
-                }
-            }
-        }
-
-        let is_open = |job: &Job| !self.finished.contains(job) && !task.is_cleared(&job.tree);
-        let has_lacked_work =
-            self.is_suspect_open || jobs.iter().any(is_open) || turn.budget.work.left() == 0;
-        if has_lacked_work {
+        if self.is_suspect_open || turn.budget.work.left() == 0 {
             return Err(Ending::Paused);
         }
 
@@ -92,32 +61,24 @@ impl Search<'_, '_> {
         Err(if turn.is_last() { Ending::Exhausted } else { Ending::Postponed })
     }
 
-    /// Returns the jobs that remain for these engines, in order of size.
-    fn jobs(&self, task: &Task<'_>, probes: &[Probe]) -> Vec<Job> {
-        let mut trees = self.problem.telling_instances(task);
-        trees.extend(task.suspects.iter().filter(|tree| !task.is_cleared(tree)).cloned());
-
-        let mut jobs = Vec::new();
-        for tree in trees.into_iter().unique().sorted_by_key(RewritingTree::size) {
-            jobs.extend(probes.iter().map(|&probe| Job { tree: tree.clone(), probe }));
-        }
-        jobs.retain(|job| !self.finished.contains(job));
-        jobs
-    }
-
-    fn run(&mut self, job: &Job, task: &mut Task<'_>, budget: &Budget) -> Result<Option<Decision>, Ending> {
+    /// Runs IC3 on the instances with two or three components of each type, and on those in which a prover could not exclude
+    /// a violation. It begins with the largest, which usually has the runs of the others.
+    fn run_ic3(&mut self, task: &mut Task<'_>, budget: &Budget) -> Result<Option<Decision>, Ending> {
         let problem = self.problem;
-        if task.is_cleared(&job.tree) {
-            return Ok(None);
-        }
+        let mut trees = problem.telling_instances(task);
+        trees.extend(task.suspects.iter().cloned());
 
         let states = problem.tuning.sweep_states() / STATE_PARTS;
-        match problem.search_instance(&job.tree, problem.query(task), states, job.probe, budget)? {
-            Status::Violated(found) if found.finder != Finder::BreadthFirst => return Ok(Some(found.into())),
-            Status::Violated(found) => return Ok(Some(problem.shortened(task, found, budget)?.into())),
-            Status::Proved(()) => task.cleared.push(job.tree.clone()),
-            Status::Unknown(()) if budget.work.left() == 0 => {}
-            Status::Unknown(()) => self.finished.push(job.clone()),
+        for tree in trees.into_iter().unique().sorted_by_key(RewritingTree::size).rev() {
+            if task.is_cleared(&tree) || self.finished.contains(&tree) {
+                continue;
+            }
+            match problem.run_ic3(&tree, task, states, budget)? {
+                Status::Violated(found) => return Ok(Some(problem.shrunk(task, found, budget)?.into())),
+                Status::Proved(()) => task.cleared.push(tree),
+                Status::Unknown(()) if budget.work.left() == 0 => {}
+                Status::Unknown(()) => self.finished.push(tree),
+            }
         }
         Ok(None)
     }

@@ -3,12 +3,9 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
-use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::verdict::simulation::simulate;
 use paramcheck_checker::verifiers::Verifier;
-use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
-use paramcheck_rewriting_protocol::instance::Representation;
+use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_protocol::temporal::Assumption;
@@ -19,8 +16,7 @@ use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 use crate::fairness::strongest;
 use crate::instances::encoded::{Finder, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
-use crate::instances::ground;
-use crate::instances::interned::InternedSpace;
+use crate::instances::random::shrink;
 use crate::instances::safety::not_built;
 use crate::instances::sizes::{counts_of, is_within, leaves_room, telling_instances};
 use crate::instances::starts::Starts;
@@ -35,36 +31,23 @@ use crate::{Status, Tuning};
 /// as rejected initial values, and steps with very many outcomes.
 const LEAST_CHECKS: u64 = 3_000;
 
-/// An engine for one instance. All but the first are only for safety properties.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Probe {
-    Exhaustive,
-    RandomRuns,
-    Ic3,
-}
-
-/// The work of random runs and of IC3 that counts as one state, in the unit of the symbolic engines.
-const RANDOM_WORK_PER_STATE: u64 = 4;
+/// The work of IC3 that counts as one state, in the unit of the symbolic engines.
 const IC3_WORK_PER_STATE: u64 = 100;
-
-/// The length and the maximum number of the random runs of an interned instance.
-const WALK_STEPS: usize = 100;
-const MAX_WALKS: u64 = 100;
 
 /// The result of the search of one instance.
 pub(crate) type Searched = Result<Status<(), Violated, ()>, Ending>;
 
-/// The default work limit of each search for a smaller counterexample, in states.
-const SHORTENING_STATES: usize = 50_000;
-
-/// The default work of the first of them, which goes in order of size. That is about a turn of `search`.
+/// The default work of each exhaustive search for a shorter counterexample. That is about a turn of `search`.
 const SHORTENING_WORK: u64 = 1_500;
+
+/// The number of steps beyond which such a search would hardly get far enough.
+const MAX_SHORTENED_STEPS: usize = 2_000;
 
 /// The allowance of [`Problem::survey`], in states.
 const SURVEY_STATES: usize = 1_000;
 
 /// The number of components of each type that most bugs need.
-pub(crate) const USUAL_COUNT: usize = 2;
+const USUAL_COUNT: usize = 2;
 
 impl<'s> Problem<'s> {
     /// Returns the search for a counterexample to `task`, under the fairness levels that are not refuted yet.
@@ -141,93 +124,66 @@ impl<'s> Problem<'s> {
     pub(crate) fn search_tree(
         &self,
         tree: &RewritingTree,
-        query: &mut Query<'_>,
+        queries: &mut [Query<'_>],
         states: usize,
         budget: &Budget,
     ) -> Result<(), Invalid> {
         let system = self.subject.architecture();
         let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
-            query.gap = Some(Unsearched { why: Unknown::state_limit(states), size: tree.size() });
+            for query in queries {
+                query.gap = Some(Unsearched { why: Unknown::state_limit(states), size: tree.size() });
+            }
             return Ok(());
         };
-        self.search(Enumeration::one(system, net), std::slice::from_mut(query), states, budget)
+        self.search(Enumeration::one(system, net), queries, states, budget)
     }
 
-    /// Like [`Problem::search_tree`], with a choice of the engine.
+    /// Like [`Problem::search_tree`], for one property.
     pub(crate) fn search_instance(
         &self,
         tree: &RewritingTree,
         mut query: Query<'s>,
         states: usize,
-        probe: Probe,
         budget: &Budget,
     ) -> Searched {
-        let (engine, work_per_state) = match probe {
-            Probe::RandomRuns => ("random", RANDOM_WORK_PER_STATE),
-            Probe::Ic3 => ("ic3", IC3_WORK_PER_STATE),
-            Probe::Exhaustive => {
-                self.search_tree(tree, &mut query, states, budget)?;
-                return Ok(match query.result {
-                    Some(violated) => Status::Violated(violated?),
-                    None if query.is_open() => Status::Proved(()),
-                    None => Status::Unknown(()),
-                });
-            }
-        };
-
-        let system = self.subject.architecture();
-        let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
-            return Ok(Status::Unknown(()));
-        };
-
-        let states = states.min(self.tuning.sweep_states()) as u64;
-        let is_flat = matches!(Representation::of(self.subject.protocol, net), Representation::Flat)
-            && self.seen.borrow().grounding_failure(self.subject, net).is_none();
-        if probe == Probe::RandomRuns && self.subject.can_intern() && !is_flat {
-            return metered(budget, INSTANCES, |budget| self.walk(net, query.goal, states, budget));
-        }
-
-        let options =
-            Options { max_work: Some(states.saturating_mul(work_per_state)), ..self.sweep(1).options };
-        let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
-        metered(budget, INSTANCES, |budget| self.search_symbolically(net, &query, &verifier, budget))
+        self.search_tree(tree, std::slice::from_mut(&mut query), states, budget)?;
+        Ok(match query.result {
+            Some(violated) => Status::Violated(violated?),
+            None if query.is_open() => Status::Proved(()),
+            None => Status::Unknown(()),
+        })
     }
 
-    /// Takes random runs of an interned instance, with up to this number of `steps` in all.
-    fn walk(&self, net: &Net, goal: &Goal, steps: u64, budget: &Budget) -> Searched {
-        let instance = self.subject.represented(net, Some(Representation::interned()), budget);
-        let (Goal::Safety(violation), Ok(instance)) = (goal, &instance) else {
+    /// Decides a safety property in one instance with IC3, at the cost of at most this many `states`.
+    pub(crate) fn run_ic3(
+        &self,
+        tree: &RewritingTree,
+        task: &Task<'_>,
+        states: usize,
+        budget: &Budget,
+    ) -> Searched {
+        let Ok(net) = &try_unfold(self.subject.architecture(), tree, MAX_TRANSITIONS, budget) else {
             return Ok(Status::Unknown(()));
         };
-        let mut space = InternedSpace { instance, tasks: IndexVec::new(), budget };
-        let id = space.tasks.push(ground::Task::Safety(violation.clone()));
+        if self.seen.borrow().grounding_failure(self.subject, net).is_some() {
+            return Ok(Status::Unknown(()));
+        }
 
-        let options = Options {
-            simulate: Some(steps.div_ceil(WALK_STEPS as u64).min(MAX_WALKS)),
-            max_steps: Some(WALK_STEPS),
-            ..self.sweep(1).options
-        };
-        let finding = simulate(&space, &[id], None, &options, budget)
-            .map_err(|why| Bug::new(Failure::from(why)))?
-            .remove(0);
-        Ok(match finding.status? {
-            Status::Violated(found) => Status::Violated(Violated { finder: Finder::Heuristic, ..found }),
-            Status::Proved(_) | Status::Unknown(_) => Status::Unknown(()),
-        })
+        let max_work = Some((states as u64).saturating_mul(IC3_WORK_PER_STATE));
+        let options = Options { max_work, ..self.sweep(1).options };
+        let verifier = Verifier::new("ic3", &options).map_err(Bug::new)?;
+        let wanted = Wanted { property: task.property, violation: task.violation() };
+        metered(budget, INSTANCES, |budget| self.search_symbolically(net, wanted, &verifier, budget))
     }
 
     fn search_symbolically(
         &self,
         net: &Net,
-        query: &Query<'s>,
+        wanted: Wanted<'_>,
         verifier: &Verifier<'_>,
         budget: &Budget,
     ) -> Searched {
-        let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
-        if self.seen.borrow().grounding_failure(self.subject, net).is_some() {
-            return Ok(Status::Unknown(()));
-        }
-        let encoded = match self.subject.encode_steps(net, violation, budget) {
+        let encoded = match self.subject.encode_steps(net, wanted.violation, budget) {
             Ok(encoded) => encoded,
             Err(reason) => {
                 self.seen.borrow_mut().record_failure(self.subject, net, &not_built(reason));
@@ -235,7 +191,6 @@ impl<'s> Problem<'s> {
             }
         };
 
-        let wanted = Wanted { property: query.property, violation };
         Ok(
             match encoded.run_verifier(verifier, self.subject.architecture().name(), wanted, budget).status? {
                 Status::Proved(_) if !encoded.may_fault_initially(budget) => Status::Proved(()),
@@ -292,68 +247,40 @@ impl<'s> Problem<'s> {
         })
     }
 
-    /// Returns the best counterexample within reach, which may be the one that was `found`.
-    pub(crate) fn shortened(
+    /// Returns the smallest counterexample within reach, which may be the one that was `found`.
+    pub(crate) fn shrunk(
         &self,
         task: &Task<'_>,
         found: Violated,
         budget: &Budget,
     ) -> Result<Violated, Ending> {
-        let smaller = self.smaller_counterexample(task, found.net.tree(), budget)?;
-        Ok(smaller.unwrap_or_else(|| found.beyond(*self.unexplored(task).start())))
-    }
+        let mut best = shrink::shrunk(self.subject, task.goal, found, budget);
+        let mut first_open = *self.unexplored(task).start();
+        if best.run.len() > MAX_SHORTENED_STEPS || self.tuning.skips("swarm/exhaustive") {
+            return Ok(best.beyond(first_open));
+        }
 
-    /// Searches for a counterexample in fewer components than `tree`, or else for a shortest one in that instance.
-    pub(crate) fn smaller_counterexample(
-        &self,
-        task: &Task<'_>,
-        tree: &RewritingTree,
-        budget: &Budget,
-    ) -> Result<Option<Violated>, Ending> {
-        // The verdict is known, so this has an allowance of its own.
-        let budget = &budget.with_work(u64::MAX);
-        let states = self.tuning.sweep_states.unwrap_or(SHORTENING_STATES);
+        // The verdict is known, so these searches have an allowance of their own.
         let work = if self.tuning.sweep_states.is_some() { u64::MAX } else { SHORTENING_WORK };
+        let size = best.net.tree().size();
+        if self.sizes().contains(&size) {
+            let mut queries = [self.query(task)];
+            self.search_sizes(first_open..=size, &mut queries, usize::MAX, &budget.with_work(work))?;
 
-        let mut queries = [self.query(task)];
-        let sizes = *self.unexplored(task).start()..=tree.size();
-        budget.bounded(work, |budget| self.search_sizes(sizes, &mut queries, states, budget))?;
-        let [Query { result: None, gap, .. }] = queries else {
-            return Ok(queries[0].result.take().transpose()?);
-        };
-
-        // Without a gap, the bounds of `tree` are too large to count toward its size.
-        let first_open = gap.map_or(0, |gap| gap.size);
-        let smaller = self.instances_below(task, tree, first_open);
-        for other in &smaller {
-            let share = states / 5 / smaller.len();
-            for probe in [Probe::Exhaustive, Probe::RandomRuns, Probe::Ic3] {
-                match self.search_instance(other, self.query(task), share, probe, budget)? {
-                    Status::Violated(violated) => return Ok(Some(violated.beyond(first_open))),
-                    Status::Proved(()) => break,
-                    Status::Unknown(()) => {}
-                }
+            let [Query { result, gap, .. }] = queries;
+            if let Some(smallest) = result {
+                return Ok(smallest?);
             }
+            first_open = gap.map_or(size, |gap| gap.size);
         }
 
-        let mut query = self.query(task);
-        self.search_tree(tree, &mut query, states, budget)?;
-        Ok(query.result.transpose()?.map(|violated| violated.beyond(first_open)))
-    }
-
-    /// Returns the telling instances whose size is at least `least`, but less than that of `tree`. They have their own
-    /// bounds, or those of `tree`.
-    fn instances_below(&self, task: &Task<'_>, tree: &RewritingTree, least: usize) -> Vec<RewritingTree> {
-        let system = self.subject.architecture();
-        let mut trees = self.telling_instances(task);
-        if !system.bounded.is_empty() {
-            for other in (1..=USUAL_COUNT).flat_map(|count| telling_instances(self.subject.protocol, count)) {
-                trees.push(system.rebounded(&other, &system.bounds(tree)));
-            }
+        if !best.finder.is_exhaustive()
+            && let Status::Violated(shortest) =
+                self.search_instance(best.net.tree(), self.query(task), usize::MAX, &budget.with_work(work))?
+        {
+            best = shortest;
         }
-
-        trees.retain(|other| (least..tree.size()).contains(&other.size()));
-        trees.into_iter().unique().collect()
+        Ok(best.beyond(first_open))
     }
 
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and

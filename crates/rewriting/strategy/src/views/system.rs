@@ -73,11 +73,15 @@ impl<'s> SystemView<'s> {
     ) -> Attempt {
         let is_exact = self.expansion.is_none_or(|expansion| expansion.is_exact);
         let finder = if reached.is_shortest && is_exact { Finder::BreadthFirst } else { Finder::Heuristic };
+        let shrunk = |found: Violated, task: &Task<'_>| match finder {
+            Finder::BreadthFirst => Ok(found.into()),
+            _ => Ok(problem.shrunk(task, found, budget)?.into()),
+        };
         let Some(expansion) = self.expansion else {
             let instance =
                 ExpansionNet { subject: self.subject, expansion: trivial(self.subject), net: reached.net };
             let found = instance.counterexample(&reached.trace)?.map_err(|_| Ending::Exhausted)?;
-            return Ok(Violated { finder, ..found }.into());
+            return shrunk(Violated { finder, ..found }, task);
         };
 
         let protocol = self.subject.protocol;
@@ -98,7 +102,7 @@ impl<'s> SystemView<'s> {
                     run: Run::Steps(found.run),
                     finder,
                 };
-                Ok(if is_exact { found } else { problem.shortened(task, found, budget)? }.into())
+                shrunk(found, task)
             }
             None if expansion.is_exact => {
                 let name = &task.property.name;

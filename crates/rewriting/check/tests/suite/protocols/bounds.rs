@@ -137,7 +137,7 @@ fn a_limited_search_claims_no_size_that_has_a_counterexample() {
 
         let mut claimed = Vec::new();
         for max_states in (1..2_500).step_by(40) {
-            let skip = Some("bounds,clauses,probe,ranking");
+            let skip = Some("swarm,clauses,probe,ranking");
             let options = Options { max_states: Some(max_states), skip, ..Options::default() };
             let result =
                 check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
@@ -169,7 +169,7 @@ fn default_and_suggested_bounds_include_the_initial_values() {
 
         let id = select(&mut *model, "invariant it = x > 0 | #P < 99");
         let options =
-            Options { max_states: Some(50), skip: Some("bounds,clauses,probe"), ..Options::default() };
+            Options { max_states: Some(50), skip: Some("swarm,clauses,probe"), ..Options::default() };
         let result = check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
         let suggested = |key, name: &str| {
             let detail = result.details.iter().find(|detail| detail.key == key).unwrap();

@@ -27,7 +27,7 @@ const LOCK: &str = "
     invariant rung = heard => bell;";
 
 /// The methods that would find the missing lemmas, or only take time.
-const INFERENCE: &str = "search,bounds,probe,sets,z3,relaxed,equations,clauses/orders,clauses/inference,\
+const INFERENCE: &str = "search,swarm,probe,sets,z3,relaxed,equations,clauses/orders,clauses/inference,\
     clauses/backward,clauses/backward-long,clauses/backward-narrow,clauses/backward-witness";
 
 /// The results of one check.
@@ -114,7 +114,7 @@ fn an_invariant_that_is_proved_meanwhile_is_not_listed() {
         + "var first, second, third: bool = false;
         action start() { first := true; } action relay() { second := first; } action end() { third := second; }
         invariant relayed = third => first;";
-    let checked = run(&text, &["fresh"], watched("search,bounds,probe,z3,relaxed,clauses/orders"), None);
+    let checked = run(&text, &["fresh"], watched("search,swarm,probe,z3,relaxed,clauses/orders"), None);
     let last = failing_steps(&checked.last, "fresh");
     assert_eq!(last.as_array().unwrap().iter().map(|line| &line["property"]).collect_vec(), ["fresh"]);
     assert!(failing_steps(&checked.interim, "fresh").to_string().contains("relayed"));
@@ -145,7 +145,7 @@ fn a_check_that_a_limit_ends_keeps_the_steps_and_the_state() {
 #[test]
 fn a_better_diagnosis_replaces_the_first_and_changes_no_work() {
     let text = &read("quorums/read-write-no-lemma");
-    let options = watched("search,bounds,probe,z3,relaxed,clauses/orders");
+    let options = watched("search,swarm,probe,z3,relaxed,clauses/orders");
     let shown = run(text, &["fresh"], options, None);
     let state = |result| detail(result, "counterexample-to-induction").unwrap().text.clone();
     let states = shown.interim.iter().map(state).dedup().collect_vec();

@@ -487,7 +487,7 @@ fn an_error_of_the_expansion_gets_a_trace_of_the_protocol() {
         system many P; error full = n == 4;";
     let model = load(&source(text));
     let id = PropertyId::new(model.properties().iter().position(|property| property.name == "full").unwrap());
-    let options = Options { skip: Some("search,probe,clauses"), ..Options::default() };
+    let options = Options { skip: Some("search,swarm,probe,clauses"), ..Options::default() };
     let result = check_watched(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
     assert!(matches!(result.scope.extent, Extent::Instance { size: 4, .. }), "{result:?}");
     assert_eq!(result.trace().unwrap().steps.len(), 4);

@@ -495,7 +495,7 @@ fn only_the_arithmetic_of_the_file_is_quoted() {
     ] {
         let mut model = load(&source(&text));
         let id = select(&mut *model, &[Request { text: request.to_owned(), kind: None }]).properties[0];
-        let options = Options { skip: Some("search,bounds,probe,z3"), ..Options::default() };
+        let options = Options { skip: Some("search,swarm,probe,z3"), ..Options::default() };
         let result = check_one(&*model, id, &options, &Budget::unlimited()).unwrap();
         assert!(result.remarks.concat().contains(expected), "{:?}", result.remarks);
     }

@@ -55,7 +55,7 @@ fn printed_by_provers(seed: u64, text: &str, work: u64) -> Vec<String> {
     let _context = Context(seed, text);
 
     // A random model may have no initial state.
-    let options = Options { skip: Some("bounds,probe"), ..Options::default() };
+    let options = Options { skip: Some("swarm,probe"), ..Options::default() };
     let printed = printed_declarations(text, &[], &options, &Budget::unlimited().with_work(work));
     assert_eq!(printed.rejected, [""; 0]);
     printed.declarations

@@ -11,6 +11,7 @@ mod nets;
 mod oracles;
 mod provers;
 mod stuck;
+mod swarm;
 mod z3;
 
 use itertools::Itertools;

@@ -71,15 +71,17 @@ impl Interpreter<'_> {
         Ok(drawn)
     }
 
-    /// Calls `each` with the arguments for which the guard of `action` may hold or fail, until it breaks.
+    /// Calls `each` with the arguments for which the guard of `action` may hold or fail, until it breaks. The first ones are
+    /// `given`.
     pub(super) fn arguments(
         &self,
         action: &Action,
+        given: &[i64],
         state: &State,
         known: &Known,
         each: OnArguments<'_>,
     ) -> Result<(), Stop> {
-        let mut evaluator = Evaluator::new(self, state, &[]);
+        let mut evaluator = Evaluator::new(self, state, given);
         evaluator.locals.resize(action.parameters.len(), UNSET);
         self.complete(action, &mut evaluator, known, each).map(drop)
     }
@@ -142,6 +144,56 @@ impl Interpreter<'_> {
         Ok(named.intersection(&instance.intervals(ty)))
     }
 
+    /// Returns an enabled step of one `origin` whose first arguments are `given`, without listing the others. These must be
+    /// values of their types. Of several outcomes, it returns the one that is most like `guide`, or else a selected one.
+    ///
+    /// # Errors
+    /// There are too many steps, or the budget is exhausted.
+    pub fn step_of(
+        &self,
+        origin: Origin,
+        given: &[i64],
+        state: &State,
+        known: &Known,
+        guide: Option<&State>,
+    ) -> Result<Option<Step>, Stop> {
+        let mut steps = Vec::new();
+        let attempt = Attempt { origin, arguments: given, body: None, state, known, guide };
+        match origin {
+            Origin::Interaction(id) => {
+                self.attempt(&attempt, &self.instance.interactions[id].participants, &mut steps)?
+            }
+            Origin::Action(id) => {
+                let action = &self.instance.protocol.actions[id];
+                let mut known = known.clone();
+                for (parameter, value) in action.parameters.iter().zip(given) {
+                    note(&mut known, &parameter.ty, *value);
+                }
+
+                let each = &mut |arguments: &[i64], known: &Known| {
+                    self.attempt(
+                        &Attempt { arguments, known, body: Some(&action.body), ..attempt },
+                        &[],
+                        &mut steps,
+                    )?;
+                    Ok(if steps.is_empty() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+                };
+                self.arguments(action, given, state, &known, each)?;
+            }
+        }
+        if steps.len() <= 1 {
+            return Ok(steps.pop());
+        }
+
+        self.shuffle(&mut steps);
+        let distance = |step: &Step| match (&step.target, guide) {
+            (Ok(target), Some(guide)) => target.iter().zip(guide).filter(|(new, old)| new != old).count(),
+            (Err(_), Some(_)) => usize::MAX,
+            (_, None) => 0,
+        };
+        Ok(steps.into_iter().min_by_key(distance))
+    }
+
     /// Returns an enabled step that satisfies `is_wanted`, with one of its outcomes. An interned instance lists no later steps.
     ///
     /// # Errors
@@ -169,7 +221,7 @@ impl Interpreter<'_> {
                 }
                 Origin::Action(id) => {
                     let action = &instance.protocol.actions[id];
-                    self.arguments(action, state, known, &mut |arguments, known| {
+                    self.arguments(action, &[], state, known, &mut |arguments, known| {
                         self.attempt(
                             &Attempt { arguments, known, body: Some(&action.body), ..attempt },
                             &[],
