@@ -4,8 +4,8 @@
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 #![cfg_attr(
-    not(feature = "thorough"),
-    allow(dead_code, unused_imports, reason = "the tiers share their helpers")
+    not(all(feature = "thorough", target_os = "linux")),
+    allow(dead_code, unused_imports, reason = "the tiers and systems share their helpers")
 )]
 
 #[cfg(test)]

@@ -21,16 +21,10 @@ pub struct Machine;
 impl Host for Machine {
     /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`, then beside this program.
     fn find(&self, names: &[&str]) -> Option<PathBuf> {
-        let mut lists: Vec<_> =
-            ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();
-        lists.extend(std::env::join_paths(environment_folders()));
-
-        // Skip empty entries: they denote the current folder, which will be the scratch folder when the
-        // verifier runs.
-        let folders = || lists.iter().flat_map(std::env::split_paths).filter(|path| path != Path::new(""));
+        let folders = program_folders();
         let mut paths = names
             .iter()
-            .flat_map(|name| folders().map(move |folder| folder.join(format!("{name}{EXE_SUFFIX}"))));
+            .flat_map(|name| folders.iter().map(move |folder| folder.join(format!("{name}{EXE_SUFFIX}"))));
         let found = paths.find(|path| is_program(path))?;
         Some(std::path::absolute(&found).unwrap_or(found))
     }
@@ -53,16 +47,25 @@ impl Host for Machine {
     }
 }
 
-/// Returns the folders in which a Python environment that contains this program has the programs of other packages.
-/// They are not on the `PATH` unless the environment is activated.
-fn environment_folders() -> Vec<PathBuf> {
-    let Ok(program) = std::env::current_exe() else { return Vec::new() };
-    let Some(folder) = program.parent() else { return Vec::new() };
+/// Returns the folders in which to look for programs, in order.
+fn program_folders() -> Vec<PathBuf> {
+    let mut listed = Vec::new();
+    for list in ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os) {
+        listed.extend(std::env::split_paths(&list));
+    }
+    // A Python environment has the programs of its packages next to ours, even if it is not activated.
+    let own = std::env::current_exe().ok();
+    listed.extend(own.as_deref().and_then(Path::parent).map(Path::to_owned));
+    // An empty entry denotes the current folder, which will be the scratch folder when the verifier runs.
+    listed.retain(|folder| folder != Path::new(""));
 
-    let mut folders = vec![folder.to_owned()];
-    // On Windows, the wheel of Z3 still installs it in `bin`.
-    if cfg!(windows) && folder.file_name().is_some_and(|name| name.eq_ignore_ascii_case("Scripts")) {
-        folders.push(folder.with_file_name("bin"));
+    let mut folders = Vec::new();
+    for folder in listed {
+        folders.push(folder.clone());
+        // On Windows, Python has its programs in `Scripts`, but the wheel of Z3 still uses `bin`.
+        if cfg!(windows) && folder.file_name().is_some_and(|name| name.eq_ignore_ascii_case("Scripts")) {
+            folders.push(folder.with_file_name("bin"));
+        }
     }
     folders
 }

@@ -59,6 +59,7 @@ mod readability;
 mod report;
 mod results;
 mod serve;
+mod shell;
 #[cfg(all(feature = "thorough", target_os = "linux"))]
 mod signals;
 #[cfg(all(feature = "thorough", target_os = "linux"))]

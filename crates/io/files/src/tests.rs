@@ -58,6 +58,7 @@ fn a_failed_write_changes_nothing() {
     });
 }
 
+#[cfg(unix)] // Windows may keep a deleted file until it is closed, which is when the process ends.
 #[test]
 fn an_abandoned_write_leaves_no_file() {
     in_folder(|at| {

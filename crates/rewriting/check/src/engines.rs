@@ -21,6 +21,15 @@ pub(crate) const DIRECT: &str = "direct";
 pub(crate) const MONA: &str = "mona";
 pub(crate) const Z3: &str = "z3";
 
+/// The advice for a machine without Z3, with the commands of its system.
+pub(crate) const INSTALL_Z3: &str = if cfg!(windows) {
+    "install it with `pip install z3-solver`"
+} else if cfg!(target_os = "macos") {
+    "install it with `brew install z3` or `pip install z3-solver`"
+} else {
+    "install it with `apt install z3` or `pip install z3-solver`"
+};
+
 /// Whether [`mona_worker`] has been called, which shows that this executable can be MONA's worker.
 static HAS_MONA_WORKER: AtomicBool = AtomicBool::new(false);
 
@@ -44,11 +53,7 @@ pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Fail
     let others: &[&str] = if engine == Z3 { &["clauses", "sets", "equations"] } else { &[] };
     let engine = match engine {
         Z3 if options.host.and_then(|host| host.find(&[Z3])).is_none() => {
-            return Err(Failure::input(
-                &MISSING_BACKEND,
-                "the program `z3` was not found",
-                "install it with `apt install z3` or `pip install z3-solver`",
-            ));
+            return Err(Failure::input(&MISSING_BACKEND, "the program `z3` was not found", INSTALL_Z3));
         }
         DIRECT | Z3 => EngineChoice::Direct,
         MONA if mona::IS_BUILT => EngineChoice::Mona(linked_mona(options)?),

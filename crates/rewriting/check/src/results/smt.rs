@@ -13,9 +13,6 @@ use crate::model::{RewritingModel, words};
 /// The number of steps of each instance in which the export is validated.
 const STEPS: usize = 12;
 
-/// The advice for a machine without Z3.
-const INSTALL: &str = "Z3 may prove this: install it with `apt install z3` or `pip install z3-solver`";
-
 /// The advice where no program can be started.
 const NO_HOST: &str = "a proof may need Z3, which cannot run here; use the command line, with Z3 installed";
 
@@ -62,7 +59,8 @@ fn lemma(model: &RewritingModel, name: &str, formula: &str) -> String {
 pub(crate) fn add_gap(model: &RewritingModel, gap: &SmtGap, result: &mut CheckResult, budget: &Budget) {
     match gap {
         SmtGap::NotInstalled => {
-            result.advice.push(Advice { text: INSTALL.to_owned(), command: Vec::new() });
+            let text = format!("Z3 may prove this: {}", crate::engines::INSTALL_Z3);
+            result.advice.push(Advice { text, command: Vec::new() });
         }
         SmtGap::NoHost => result.advice.push(Advice { text: NO_HOST.to_owned(), command: Vec::new() }),
         SmtGap::NoExport(reason) => {
