@@ -16,18 +16,22 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
-  smoke:
+  quick:
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
-    defaults:
-      run:
-        shell: bash
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
       - run: rustup update stable
-      - run: cargo build --locked --all-targets --features thorough
+      # The two commands of the README, in the usual shell of each system.
+      - run: cargo run --locked -- examples/ring.rs --error deadlock
+      - run: cargo test --locked --no-fail-fast
       - run: packaging/smoke target/debug/paramcheck
+        shell: bash
+      - run: cargo check --locked --all-targets --features thorough
