@@ -348,6 +348,26 @@ fn every_installed_verifier_is_called() {
     }
 }
 
+/// k-induction alone has no verdict on the ring of 4.
+#[test]
+#[ignore = "runs CBMC"]
+fn cbmc_checks_the_reachable_states_of_a_small_system() {
+    let ring = "tests/cases/rewriting/commands/two-keys.rws";
+    let limit = "--time-limit=100";
+    let run = run_with_all(&["crosscheck", ring, "--max-size=4", "--engine=cbmc", limit, "--json"]);
+    let document = document_of("crosscheck", &run, 0);
+    let comparisons = document["crosschecks"][0]["comparisons"].as_array().unwrap();
+    assert_eq!(comparisons.len(), 2);
+    for comparison in comparisons {
+        assert_eq!(comparison["emulations"][0]["by_size"][3], "proved");
+    }
+
+    // It rejects those of a faulty system, and a later base case finds the counterexample.
+    let philosophers = "tests/cases/rewriting/table1/alt-philo-sym.rws";
+    let output = run_with_all(&[philosophers, "--size=8", "-p", "deadlock", "--engine=cbmc"]).output_of(1);
+    assert!(output.contains("in 4 steps"), "{output}");
+}
+
 #[test]
 #[ignore = "runs Spin"]
 fn spin_finds_shortest_counterexamples() {

@@ -20,6 +20,7 @@ pub mod spin;
 pub mod z3;
 
 pub use dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
+pub use induction::candidate_invariant;
 
 pub use paramcheck_program::replay::Counterexample;
 

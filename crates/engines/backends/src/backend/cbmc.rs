@@ -3,8 +3,8 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_program::program::Program;
 
-use super::dialogue::{About, Backend, Command, Job, Next, Output, Tool};
-use super::induction;
+use super::dialogue::{About, Backend, Next, Output, Tool};
+use super::induction::{self, Prover};
 use crate::writers::c::Verifier;
 
 /// Prints counterexamples, and disables the built-in checks. Every loop is unwound completely.
@@ -25,11 +25,8 @@ impl Backend for Cbmc {
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
-        let verdict = |output: &Output| induction::verdict(output.whole_lines(), output.code, 10);
-        let trace = |output: &Output| induction::counterexample(program, output, budget);
-        induction::next("CBMC", done, verdict, trace, |shape, file| {
-            let text = induction::text(program, Verifier::Cbmc, shape, budget);
-            Job::new(Command::Tool(0), &format!("{file} {SETTINGS}")).with_program(file, text)
-        })
+        let is_safe = |output: &Output| induction::verdict(output.whole_lines(), output.code, 10);
+        Prover { title: "CBMC", verifier: Verifier::Cbmc, settings: SETTINGS, is_safe }
+            .next(program, done, budget)
     }
 }

@@ -4,8 +4,8 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_program::program::Program;
 
-use super::dialogue::{About, Backend, Command, Job, Next, Output, Tool, whole_lines};
-use super::induction;
+use super::dialogue::{About, Backend, Next, Output, Tool, whole_lines};
+use super::induction::{self, Prover};
 use crate::writers::c::Verifier;
 
 /// Selects the fastest solver for these programs, and disables the built-in checks.
@@ -29,11 +29,8 @@ impl Backend for Esbmc {
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
-        let trace = |output: &Output| induction::counterexample(program, output, budget);
-        induction::next("ESBMC", done, verdict, trace, |shape, file| {
-            let text = induction::text(program, Verifier::Esbmc, shape, budget);
-            Job::new(Command::Tool(0), &format!("{file} {SETTINGS}")).with_program(file, text)
-        })
+        Prover { title: "ESBMC", verifier: Verifier::Esbmc, settings: SETTINGS, is_safe: verdict }
+            .next(program, done, budget)
     }
 }
 

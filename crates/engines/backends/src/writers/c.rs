@@ -15,6 +15,7 @@
 //!   point. It is an error if that state recurs, or the run gets stuck, before the condition holds (Biere,
 //!   Artho and Schuppan, *Liveness Checking as Safety Checking*, 2002). Only this encoding supports fairness.
 //! - [`Shape::Base`] and [`Shape::Step`] are the two halves of k-induction.
+//! - [`c_with_invariant`] checks that a list of states is an inductive invariant.
 //! - [`Target::Standalone`] simulates and prints one random run.
 
 use std::fmt::Write as _;
@@ -22,6 +23,7 @@ use std::fmt::Write as _;
 use expression::{SYNTAX, Width};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
+use paramcheck_program::evolution::State;
 use paramcheck_program::expression::Reference;
 use paramcheck_program::notation::{Notation, Syntax};
 use paramcheck_program::program::Program;
@@ -35,6 +37,7 @@ use super::{DataNames, Needs, NotWritable, Ranges, extent};
 
 mod condition;
 mod expression;
+mod invariant;
 mod main;
 mod prelude;
 mod standalone;
@@ -112,23 +115,24 @@ pub(crate) const PICK: &str = "pick";
 /// # Errors
 /// C cannot express the program, or `budget` is exhausted.
 pub fn c(program: &Program<'_>, options: Options, budget: &Budget) -> Result<String, NotWritable> {
-    let writer = Writer::new(program, options, budget)?;
-    let mut text = writer.heading();
-    writer.prelude(&mut text);
-    writer.state(&mut text);
-    writer.meanings(&mut text);
-    writer.offers(&mut text);
-    writer.triples(&mut text)?;
-    writer.settle(&mut text);
-    writer.turns(&mut text);
-    budget.check()?;
-    writer.choose(&mut text);
-    writer.step(&mut text);
-    budget.check()?;
-    writer.init(&mut text);
-    writer.query(&mut text)?;
-    writer.main(&mut text);
-    Ok(text)
+    Writer::new(program, options, budget)?.text()
+}
+
+/// Writes a program for a safety property that reaches no error only if `states` are an inductive invariant that implies
+/// the property.
+///
+/// # Errors
+/// See [`c`].
+pub fn c_with_invariant(
+    program: &Program<'_>,
+    verifier: Verifier,
+    states: &[State],
+    budget: &Budget,
+) -> Result<String, NotWritable> {
+    assert!(matches!(program.query.demand, Demand::Never(_)), "an invariant proves only safety");
+    let options =
+        Options { target: Target::Verifier(verifier), shape: Shape::Base(1), liveness: Liveness::Safety };
+    Writer { invariant: Some(states), ..Writer::new(program, options, budget)? }.text()
 }
 
 /// The way in which the program checks its property.
@@ -159,6 +163,8 @@ struct Writer<'a> {
     /// The two functions of each triple: its effect and its guard.
     triples: IndexVec<TripleId, [String; 2]>,
     offers: Offers<'a>,
+    /// The candidate invariant, if the program checks one instead of the runs of its shape.
+    invariant: Option<&'a [State]>,
     budget: &'a Budget,
 }
 
@@ -170,9 +176,9 @@ pub(crate) const KEYWORDS: &[&str] = &[
     "sizeof", "static", "struct", "switch", "typedef", "union", "unsigned", "void", "volatile", "while", "asm",
     "alignas", "alignof", "bool", "constexpr", "false", "nullptr", "static_assert", "thread_local", "true", "typeof",
     "typeof_unqual", "i386", "linux", "unix",
-    "able", "agent", "allowed", "any", "assume", "below", "changed", "check", "choice", "did", "differs", "first", "holds", "init", "main",
-    "may", "next", "pass", "random", "reach_error", "remember", "save", "saved", "saves", "settle", "show", "step", "stuck",
-    "terminated", "violated", "words",
+    "able", "agent", "allowed", "any", "any_listed", "assume", "below", "changed", "check", "choice", "did", "differs", "first", "holds", "init",
+    "listed", "main", "may", "next", "pass", "random", "reach_error", "remember", "save", "saved", "saves", "settle", "show",
+    "step", "stuck", "terminated", "violated", "words",
 ];
 
 /// The prefixes of the identifiers that the program derives from numbers and from other identifiers.
@@ -232,8 +238,29 @@ impl<'a> Writer<'a> {
             definitions,
             triples,
             offers,
+            invariant: None,
             budget,
         })
+    }
+
+    /// Returns the whole program.
+    fn text(&self) -> Result<String, NotWritable> {
+        let mut text = self.heading();
+        self.prelude(&mut text);
+        self.state(&mut text);
+        self.meanings(&mut text);
+        self.offers(&mut text);
+        self.triples(&mut text)?;
+        self.settle(&mut text);
+        self.turns(&mut text);
+        self.budget.check()?;
+        self.choose(&mut text);
+        self.step(&mut text);
+        self.budget.check()?;
+        self.init(&mut text);
+        self.query(&mut text)?;
+        self.main(&mut text);
+        Ok(text)
     }
 
     /// Returns the condition that a counter is at one of these locations.

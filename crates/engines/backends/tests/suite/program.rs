@@ -1,6 +1,7 @@
 //! Sequential programs behave like their triple structures when they are run or verified.
 
 mod data;
+mod invariant;
 
 use paramcheck_backends::backend::esbmc::Esbmc;
 use paramcheck_reference::Schedule;

@@ -106,9 +106,24 @@ fn base_and_step_together_are_a_proof() {
         result(&never, &[printed(SUCCESS, 0), printed(SUCCESS, 0)]),
         Next::Done(BackendResult::Proved)
     );
-    // The inductive step fails, so the bound increases.
-    let Next::Run(more) = result(&never, &[printed(SUCCESS, 0), printed(TRACE, 1)]) else { panic!() };
-    assert_eq!(more.arguments[0], "base4.c");
+}
+
+#[test]
+fn reachable_states_are_a_proof_only_if_the_tool_accepts_them() {
+    let never = query(true, 2);
+    let (safe, failed) = (printed(SUCCESS, 0), printed(TRACE, 1));
+    let next_file = |query, done: &[Output]| match result(query, done) {
+        Next::Run(job) => job.arguments[0].clone(),
+        Next::Done(result) => format!("{result:?}"),
+    };
+    assert_eq!(next_file(&never, &[safe.clone(), failed.clone()]), "invariant.c");
+    assert_eq!(next_file(&never, &[safe.clone(), failed.clone(), safe.clone()]), "Proved");
+    assert_eq!(next_file(&never, &[safe.clone(), failed.clone(), failed.clone()]), "base4.c");
+    assert_eq!(next_file(&never, &[safe.clone(), failed.clone(), failed.clone(), safe.clone()]), "step4.c");
+
+    // An invariant cannot prove liveness, so the third job is a base case.
+    let eventually = query(false, 2);
+    assert_eq!(next_file(&eventually, &[safe.clone(), failed, safe]), "step4.c");
 }
 
 #[test]
@@ -157,7 +172,8 @@ fn output_without_a_verdict_is_unknown() {
             "{words}: {result:?}"
         );
     }
-    let open: Vec<Output> = STEPS.iter().flat_map(|_| [printed(SUCCESS, 0), printed(TRACE, 1)]).collect();
+    let mut open: Vec<Output> = STEPS.iter().flat_map(|_| [printed(SUCCESS, 0), printed(TRACE, 1)]).collect();
+    open.insert(2, printed(TRACE, 1));
     let result = result(&never, &open);
     assert!(matches!(result, Next::Done(BackendResult::Unknown(Unknown::Inconclusive(_)))), "{result:?}");
 }

@@ -12,6 +12,10 @@ impl Writer<'_> {
 
     pub(super) fn main(&self, text: &mut String) {
         let Target::Verifier(_) = self.options.target else { return self.standalone_main(text) };
+        if let Some(states) = self.invariant {
+            return self.invariant_main(states, text);
+        }
+
         let allowed = match self.program.structure.assumption {
             Some(_) => "    if (!allowed()) {\n        return 0;\n    }\n",
             None => "",

@@ -65,6 +65,11 @@ impl Writer<'_> {
                 "}
                 .to_owned();
             }
+            _ if self.invariant.is_some() => {
+                format!(
+                    "If no error is reachable, the listed states are an inductive invariant, and {name} holds."
+                )
+            }
             (_, Shape::Base(steps)) => {
                 format!("An error is reachable if and only if {name} is violated within {steps} steps.")
             }
@@ -101,7 +106,7 @@ impl Writer<'_> {
         };
 
         let mut kinds = vec!["unsigned"];
-        if self.is_step() {
+        if self.is_step() || self.invariant.is_some() {
             kinds.extend(self.places().iter().chain(&self.memory()).map(|cell| cell.kind));
         }
         kinds.sort_unstable();

@@ -239,16 +239,22 @@ impl Writer<'_> {
         body
     }
 
-    /// Writes an `init` that picks any in-range state with no enabled start or join triple.
-    fn any_state(&self, text: &mut String) {
+    /// Returns the statements that give `cells` any values in their ranges.
+    pub(super) fn any_values(&self, cells: &[Cell]) -> String {
         let mut body = String::new();
-        for cell in self.places().iter().chain(&self.memory()) {
+        for cell in cells {
             let _ = writeln!(body, "    {} = {};", cell.name, self.any(cell.kind));
             if let Some(least) = &cell.least {
                 body.push_str(&self.assume(&format!("{} >= {least}", cell.name)));
             }
             body.push_str(&self.assume(&format!("{} <= {}", cell.name, cell.greatest)));
         }
+        body
+    }
+
+    /// Writes an `init` that picks any in-range state with no enabled start or join triple.
+    fn any_state(&self, text: &mut String) {
+        let mut body = self.any_values(&self.places()) + &self.any_values(&self.memory());
         for invariant in &self.program.structure.invariants {
             body.push_str(&self.assume(&self.condition(invariant)));
         }

@@ -220,7 +220,11 @@ fn verifiers_of_c_are_read() {
     let violated = |steps: Vec<_>| {
         BackendResult::Violated(Some(Counterexample { initial: Some(Vec::new()), steps, loop_start: None }))
     };
-    assert_eq!(result("cbmc", "never", &[yes.clone(), no.clone(), no.clone()]), violated(vec![Idx::new(1)]));
+    // The inductive step and the candidate invariant fail before the second base case does.
+    assert_eq!(
+        result("cbmc", "never", &[yes.clone(), no.clone(), no.clone(), no]),
+        violated(vec![Idx::new(1)])
+    );
     assert!(has_failed(&result("cbmc", "never", &[output(0, "VERIFICATION FAILED\n")])));
     assert!(has_failed(&result("cbmc", "never", &[output(6, "VERIFICATION SUCCESSFUL\n")])));
 }
