@@ -5,6 +5,7 @@
 mod condition;
 mod invariants;
 pub(crate) mod termination;
+pub(crate) mod unfair;
 pub(crate) mod validation;
 pub(crate) mod waits;
 
@@ -703,7 +704,8 @@ impl Semantics for Reference<'_> {
             Some(Goal::Temporal(Temporal::LocalDeadlock(local))) => {
                 let Prospects { stuck, moving } =
                     StuckTest::new(self.instance, local).prospects(&self.interpreter, &last.values).ok()?;
-                return (!stuck.is_empty()).then(|| self.explainer(&last.values).stuck(&stuck, &moving));
+                return (!stuck.is_empty())
+                    .then(|| self.explainer(&last.values).stuck(&stuck, &moving, Some(local)));
             }
             Some(Goal::Temporal(_)) | None => true,
         };
@@ -712,7 +714,7 @@ impl Semantics for Reference<'_> {
         }
 
         let stuck = termination::not_final(self.instance, &last.values);
-        Some(self.explainer(&last.values).stuck(&stuck, &[]))
+        Some(self.explainer(&last.values).stuck(&stuck, &[], None))
     }
 
     fn satisfies(&mut self, condition: &str, from: &Concrete, step: &Step) -> Result<bool, Halt> {

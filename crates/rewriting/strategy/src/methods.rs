@@ -53,7 +53,7 @@ pub(crate) const TABLE: [Row; 18] = [
 ];
 
 /// The parts of methods that `--skip` can leave out, besides the attempts of the clause engine and the kinds of sets.
-pub(crate) const PARTS: [&str; 13] = [
+pub(crate) const PARTS: [&str; 18] = [
     "search/exhaustive",
     "swarm/random",
     "swarm/exhaustive",
@@ -63,6 +63,9 @@ pub(crate) const PARTS: [&str; 13] = [
     "sets/cone",
     "recurrent-sets/control",
     "recurrent-sets/cone",
+    "recurrent-sets/dropping",
+    "ranking/cases",
+    "ranking/conservation",
     "ranking/deadlines",
     "ranking/draining",
     "ranking/equations",

@@ -302,6 +302,8 @@ pub enum Obstacle {
     /// No invariant of this expansion, or else of the trivial one, excludes a recurrent set of fair runs. That set is
     /// missing if there are too many kinds of infinite runs.
     RecurrentSet(Option<Box<RecurrentSet>>, Option<Arc<LiveExpansion>>),
+    /// Recurrent sets have not proved the case of `local_deadlock` that has this text.
+    OpenCase(String),
     /// Replacing the counters by counts has not led to a proof.
     Counters(CounterGap),
     /// Z3 has not proved the property.

@@ -25,7 +25,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashMap;
 
 use super::default_bounds;
-use super::local_deadlock::{StuckComponent, exemptions, refer_to_local_deadlock, stuck_component};
+use super::local_deadlock::{StuckComponent, limits, refer_to_local_deadlock, stuck_component};
 use super::warnings::vacuous_proof;
 use crate::evidence::{Evidence, Premises};
 use crate::model::RewritingModel;
@@ -479,7 +479,7 @@ impl Call<'_> {
             result.elapsed += *time;
         }
         result.warnings.extend_from_slice(warnings);
-        result.remarks.extend(exemptions(&model.protocol, model.get(id)?.1));
+        result.remarks.extend(limits(&model.protocol, model.get(id)?.1));
         if is_only_global {
             refer_to_local_deadlock(model, &mut result, stuck.as_ref(), options.has_named_properties);
         }

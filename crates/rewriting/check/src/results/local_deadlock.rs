@@ -2,6 +2,7 @@
 //! and the remarks on the results of the second. None of them changes a verdict.
 
 pub(crate) mod continuation;
+pub(crate) mod unfair;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
@@ -16,7 +17,7 @@ use paramcheck_rewriting_protocol::model::build::{any, junction, not, truth};
 use paramcheck_rewriting_protocol::model::{Condition, Expr, ExprKind, Place, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Demand, Obligation};
+use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Obligation};
 use paramcheck_rewriting_ranking::examples::Example;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::instances::encoded::{Run, Violated};
@@ -32,7 +33,14 @@ use paramcheck_text::diagnostic::Diagnostic;
 use super::proofs::NO_INVARIANT;
 use crate::model::words::listed;
 use crate::model::{RewritingModel, sizes};
-use crate::semantics::termination::{self, is_sink, state_suffices};
+use crate::semantics::termination::{self, is_sink_for};
+use crate::semantics::unfair::allows_port;
+
+/// The work of the random runs that search for a stuck component, in budget checks: a fixed part, a part for each unit of the
+/// model's constants, and the maximum.
+const LEAST_WORK: u64 = 150;
+const WORK_PER_SCALE: u64 = 8;
+const MAX_WORK: u64 = 4_000;
 
 /// The number of selected instances over which these runs are spread.
 const SELECTED_INSTANCES: usize = 20;
@@ -93,7 +101,8 @@ fn search(model: &RewritingModel, local: LocalDeadlock, budget: &Budget) -> Opti
     None
 }
 
-/// Returns the property in which a component may also stop in a state that nothing leaves. That is probably intended.
+/// Returns the property in which a component may also stop in a state that only `unfair` steps leave, if any. That is
+/// probably intended.
 fn without_sinks(protocol: &Protocol, local: &LocalDeadlock) -> LocalDeadlock {
     let mut local = local.clone();
     for watched in &mut local.types {
@@ -101,7 +110,9 @@ fn without_sinks(protocol: &Protocol, local: &LocalDeadlock) -> LocalDeadlock {
         let mut reasons = vec![watched.may_stop.clone()];
         for (state, value) in states.values.enumerate() {
             // A component whose state never changes can still be stuck in its variables.
-            if watched.variables.contains(&states.variable) && is_sink(protocol, watched.ty, state) {
+            if watched.variables.contains(&states.variable)
+                && is_sink_for(Continuation::WithoutUnfair, protocol, watched.ty, state)
+            {
                 reasons.push(watched.has_value(protocol, states.variable, *value));
             }
         }
@@ -111,24 +122,27 @@ fn without_sinks(protocol: &Protocol, local: &LocalDeadlock) -> LocalDeadlock {
 }
 
 /// Extends [`without_sinks`] to variables: a component may also stop if its own values exclude every step that would change
-/// it, as after a crash. It then waits for nothing.
+/// it and is not `unfair`, as after a crash. It then waits for nothing.
 fn without_ends(protocol: &Protocol, mut local: LocalDeadlock) -> LocalDeadlock {
     for watched in &mut local.types {
-        if let Some(may_change) = may_change(protocol, watched) {
+        if let Some(may_change) = may_change(protocol, watched, Continuation::WithoutUnfair) {
             watched.may_stop = any([watched.may_stop.clone(), not(may_change)]);
         }
     }
     local
 }
 
-/// Returns the condition that a step may change the component if the rest of the state allows it, unless that is too large.
-fn may_change(protocol: &Protocol, watched: &Watched) -> Option<Expr> {
+/// Returns the condition that a step of the `continuation` may change the component if the rest of the state allows it,
+/// unless that is too large.
+fn may_change(protocol: &Protocol, watched: &Watched, continuation: Continuation) -> Option<Expr> {
     let component = std::slice::from_ref(&watched.component);
     let mut steps = Vec::new();
     for transition in protocol.port_transitions.iter().filter(|it| it.arrow.owner == watched.ty) {
-        steps.push(Condition::new(protocol, component, &transition.body.guard).ok()?.body);
+        if allows_port(continuation, protocol, watched.ty, transition.port) {
+            steps.push(Condition::new(protocol, component, &transition.body.guard).ok()?.body);
+        }
     }
-    for id in protocol.actions.indices() {
+    for id in protocol.actions.indices().filter(|id| continuation.allows_action(protocol, *id)) {
         let step = StepKind::of_action(protocol, id).ok()?;
         steps.push(step.can_change(
             &mut Rewriter::avoiding(protocol, component),
@@ -161,10 +175,14 @@ fn assuming(wanted: bool, condition: &Expr, is_foreign: &dyn Fn(&Place) -> bool)
     }
 }
 
-/// Returns the remark on the components that a proof exempts without a `final`, if `goal` is `local_deadlock`.
-pub(crate) fn exemptions(protocol: &Protocol, goal: &Goal) -> Option<String> {
-    let Goal::Temporal(Temporal::LocalDeadlock(local)) = goal else { return None };
+/// Returns the remarks on what a proof leaves out, if `goal` is `local_deadlock`.
+pub(crate) fn limits(protocol: &Protocol, goal: &Goal) -> Vec<String> {
+    let Goal::Temporal(Temporal::LocalDeadlock(local)) = goal else { return Vec::new() };
+    exemptions(protocol, local).into_iter().chain(unfair::limits(protocol, local)).collect()
+}
 
+/// Returns the remark on the components that a proof exempts without a `final`.
+fn exemptions(protocol: &Protocol, local: &LocalDeadlock) -> Option<String> {
     let mut ignored = Vec::new();
     let mut resources = Vec::new();
     for (id, ty) in protocol.architecture.types.enumerate() {
@@ -231,7 +249,9 @@ fn waits_for_nothing(
     id: ComponentId,
     state: &State,
 ) -> bool {
-    let Some(may_change) = may_change(interpreter.instance.protocol, watched) else { return false };
+    let Some(may_change) = may_change(interpreter.instance.protocol, watched, Continuation::Any) else {
+        return false;
+    };
     interpreter.holds_for(&may_change, &[reference(id)], state) == Ok(Ok(false))
 }
 
@@ -239,18 +259,13 @@ fn waits_for_nothing(
 fn never_started(interpreter: &Interpreter<'_>, id: ComponentId, state: &State) -> Option<String> {
     let instance = interpreter.instance;
     let name = &instance.net.components()[id].name;
-    let ty = instance.type_of(id);
-    let type_name = &instance.protocol.architecture.types[ty].name;
-    let (line, place) = match instance.state_slot(id) {
-        Some(slot) if state_suffices(instance.protocol, ty, instance.marking(state)[id]) => {
-            let state = instance.protocol.symbol(state[slot]);
-            (format!("`final {state};` to {type_name}"), format!("in `{state}`"))
-        }
-        Some(_) | None => (termination::final_when(interpreter, state)?, "where it holds".to_owned()),
-    };
+    let type_name = &instance.protocol.architecture.types[instance.type_of(id)].name;
+
+    // A final state would also exempt a component whose work is in the states of others.
+    let line = termination::final_when(interpreter, state)?;
     Some(format!(
         "{name} still has its initial values; if it may keep them forever, add {line}. That weakens both \
-         `local_deadlock` and `deadlock`: they then let every {type_name} wait forever {place}"
+         `local_deadlock` and `deadlock`: they then let every {type_name} wait forever where it holds"
     ))
 }
 
@@ -318,14 +333,10 @@ pub(crate) fn idle_advice(
     }
 
     let type_name = &protocol.architecture.types[watched.ty].name;
-    let remedy = if state_suffices(protocol, watched.ty, instance.marking(&example.state)[waiter]) {
-        format!("add `final {};` to {type_name}", protocol.symbol(idle))
-    } else {
-        format!("declare the values with which each {type_name} may end (docs/guides/deadlocks.md)")
-    };
     let text = format!(
-        "an idle {type_name} moves only when work reaches it; if it may stay idle forever, {remedy}. That weakens \
-         both `local_deadlock` and `deadlock`: they may no longer report that work is lost"
+        "an idle {type_name} moves only when work reaches it; if it may stay idle forever, declare the values with which \
+         each {type_name} may end (docs/guides/deadlocks.md). That weakens both `local_deadlock` and `deadlock`: they \
+         may no longer report that work is lost"
     );
     Some(Advice { text, command: Vec::new() })
 }

@@ -20,6 +20,7 @@ use paramcheck_text::counts::plural;
 
 use super::local_deadlock::continuation::continue_run;
 use super::local_deadlock::final_suggestions;
+use super::local_deadlock::unfair::rescue;
 use crate::model::{RewritingModel, words};
 use crate::semantics::Reference;
 
@@ -76,12 +77,18 @@ pub(crate) fn refuted(
     let first = lasso.run.initial.clone();
     let last = lasso.run.last().clone();
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
+    let mut advice = Vec::new();
     if let (Temporal::LocalDeadlock(local), Some(stuck)) = (temporal, &trace.stuck) {
         let interpreter = Interpreter::new(instance, &budget.for_evidence());
+        if let Some(rescue) = component.and_then(|component| rescue(&interpreter, local, &last, component)) {
+            remarks.push(rescue.remark);
+            advice.push(rescue.advice);
+        }
         remarks.extend(final_suggestions(&interpreter, local, [&first, &last], stuck));
     }
     model.state_fairness(temporal, &mut scope);
-    let result = CheckResult { remarks, details, ..CheckResult::new(property.clone(), scope, trace.into()) };
+    let result =
+        CheckResult { remarks, advice, details, ..CheckResult::new(property.clone(), scope, trace.into()) };
     Ok(Refuted { result, blames_declaration })
 }
 

@@ -437,6 +437,9 @@ fn add_obstacle(
             result.remarks.push("there are too many kinds of infinite runs".to_owned())
         }
 
+        Obstacle::OpenCase(text) => {
+            result.details.push(Detail::new("open case", format!("it was not proved that {text}")))
+        }
         Obstacle::OpenLemma(name) => result
             .details
             .push(Detail::new("lemma", format!("`{name}` was not proved, so it could not be used"))),

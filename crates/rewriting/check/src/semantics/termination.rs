@@ -12,12 +12,14 @@ use paramcheck_rewriting_protocol::local_deadlock::{
     LocalDeadlock, Watched, assigned_except, assigned_variables,
 };
 use paramcheck_rewriting_protocol::model::build::{all, any, constant, equal, forall, read, value};
-use paramcheck_rewriting_protocol::model::{Expr, Initial, Protocol, VariableId};
+use paramcheck_rewriting_protocol::model::{Arrow, Expr, Initial, Protocol, VariableId};
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::temporal::Continuation;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
+use super::unfair::allows_port;
 use crate::model::words::listed;
 use crate::pictures::state_changes;
 
@@ -43,13 +45,30 @@ fn is_final(instance: &Instance<'_>, component: ComponentId, state: StateId) -> 
 
 /// Whether a type has states, and no transition or action leaves this one.
 pub(crate) fn is_sink(protocol: &Protocol, ty: TypeId, state: StateId) -> bool {
-    let Some(states) = &protocol.states[ty] else { return false };
+    is_sink_for(Continuation::Any, protocol, ty, state)
+}
 
-    let internal = protocol.actions.iter().filter_map(|action| action.arrow.as_ref());
-    let mut arrows = internal.chain(protocol.port_transitions.iter().map(|transition| &transition.arrow));
-    let mut changes = protocol.actions.iter().flat_map(|action| state_changes::of_action(action, states));
-    !arrows.any(|arrow| arrow.owner == ty && arrow.from.contains(&state))
-        && !changes.any(|change| change.from == state.index())
+/// Like [`is_sink`], for the steps of a `continuation`.
+pub(crate) fn is_sink_for(
+    continuation: Continuation,
+    protocol: &Protocol,
+    ty: TypeId,
+    state: StateId,
+) -> bool {
+    let Some(states) = &protocol.states[ty] else { return false };
+    let starts_there = |arrow: &Arrow| arrow.owner == ty && arrow.from.contains(&state);
+
+    for (id, action) in protocol.actions.enumerate() {
+        let leaves = action.arrow.as_ref().is_some_and(starts_there)
+            || state_changes::of_action(action, states)
+                .into_iter()
+                .any(|change| change.from == state.index());
+        if leaves && continuation.allows_action(protocol, id) {
+            return false;
+        }
+    }
+    let mut transitions = protocol.port_transitions.iter();
+    !transitions.any(|it| starts_there(&it.arrow) && allows_port(continuation, protocol, ty, it.port))
 }
 
 /// Whether a component is in a state in which it can start.
@@ -69,6 +88,11 @@ pub(crate) fn state_suffices(protocol: &Protocol, ty: TypeId, state: StateId) ->
         return false;
     }
 
+    // A shared variable may hold work that the component has left undone.
+    if assigned_variables(protocol).into_iter().any(|id| protocol.holder(id).is_none()) {
+        return false;
+    }
+
     // The component's own transitions are over, but other steps may still have to change its variables.
     let is_own = |id| protocol.holder(id).is_some_and(|holder| holder.ty == ty);
     assigned_except(protocol, |_, _| true).into_iter().all(|id| protocol.is_state(id) || !is_own(id))
@@ -82,7 +106,7 @@ pub(crate) fn state_suffices(protocol: &Protocol, ty: TypeId, state: StateId) ->
 pub(crate) fn final_when(interpreter: &Interpreter<'_>, state: &State) -> Option<String> {
     let protocol = interpreter.instance.protocol;
     let mut conditions = Vec::new();
-    for watched in LocalDeadlock::new(protocol)?.types {
+    for watched in LocalDeadlock::new(protocol)?.types.into_iter().unique_by(|watched| watched.ty) {
         conditions.push(is_at_rest(protocol, watched)?);
     }
     for id in assigned_variables(protocol) {

@@ -9,10 +9,12 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Stuck, Wait};
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State};
+use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::{ActionId, Initial, Protocol, Statement};
 use paramcheck_rewriting_protocol::semantics::{
     Cause, Disabled, Entry, Interpreter, Involved, Need, Obstacle, Origin, Readiness,
 };
+use paramcheck_rewriting_protocol::temporal::Continuation;
 use paramcheck_rewriting_rules::component::{PortId, TypeId};
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_unfolding::net::ComponentId;
@@ -20,7 +22,7 @@ use paramcheck_text::counts::grouped;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
-use super::termination::is_sink;
+use super::termination::{is_sink, is_sink_for};
 use crate::model::words::{alternatives, listed};
 
 /// The maximum number of steps that [`Explainer::why`] explains.
@@ -82,24 +84,42 @@ pub(crate) struct Explainer<'a> {
 
 impl Explainer<'_> {
     /// Describes the `stuck` components, given those that are still `moving`. If the budget is exhausted, only the waits are
-    /// lost.
-    pub(crate) fn stuck(&self, stuck: &[ComponentId], moving: &[ComponentId]) -> Stuck {
+    /// lost. For `local_deadlock`, no line lists a step that the property does not count as a way out.
+    pub(crate) fn stuck(
+        &self,
+        stuck: &[ComponentId],
+        moving: &[ComponentId],
+        local: Option<&LocalDeadlock>,
+    ) -> Stuck {
         let agents = self.names(stuck);
         let moving_agents = self.names(moving);
         let mut text = format!("stuck forever: {}", listed(&agents));
         if !moving.is_empty() {
             text += &format!("; {} can still move", listed(&moving_agents));
         }
-        Stuck { agents, moving: moving_agents, text, waits: self.waits(stuck).unwrap_or_default() }
+        Stuck { agents, moving: moving_agents, text, waits: self.waits(stuck, local).unwrap_or_default() }
     }
 
-    fn waits(&self, stuck: &[ComponentId]) -> Result<Vec<Wait>, Stop> {
+    /// Returns the steps that count as a way out for a component.
+    fn continuation(&self, component: ComponentId, local: Option<&LocalDeadlock>) -> Continuation {
         let instance = self.interpreter.instance;
+        let state = instance.state_slot(component).map(|slot| self.state[slot]);
+        local.map_or(Continuation::Any, |it| {
+            it.continuation_in(instance.protocol, instance.type_of(component), state)
+        })
+    }
+
+    fn waits(&self, stuck: &[ComponentId], local: Option<&LocalDeadlock>) -> Result<Vec<Wait>, Stop> {
+        let instance = self.interpreter.instance;
+        let continuations: BTreeMap<_, _> =
+            stuck.iter().map(|&id| (id, self.continuation(id, local))).collect();
         let mut candidates: BTreeMap<_, _> = stuck.iter().map(|&id| (id, BTreeSet::new())).collect();
         let mut of_shared = BTreeSet::new();
         let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
             for &involved in &step.involved {
-                if let Some(known) = candidates.get_mut(&involved.component) {
+                if let Some(known) = candidates.get_mut(&involved.component)
+                    && continuations[&involved.component].allows(instance, step.origin)
+                {
                     known.extend(candidate(instance, &step, involved));
                 }
             }
@@ -113,7 +133,10 @@ impl Explainer<'_> {
         let ways: Ways = candidates.into_iter().map(|(id, all)| (id, best(&all))).collect();
         let mut ways = via_holders(&self.without_circular(&ways));
         for (&id, own) in ways.iter_mut().filter(|(_, own)| own.is_empty()) {
-            let is_relevant = |action| assigns_by_reference(instance.protocol, action, instance.type_of(id));
+            let is_relevant = |action| {
+                assigns_by_reference(instance.protocol, action, instance.type_of(id))
+                    && continuations[&id].allows_action(instance.protocol, action)
+            };
             own.extend(of_shared.iter().filter(|(action, _)| is_relevant(*action)).map(Way::of_shared));
         }
 
@@ -133,7 +156,9 @@ impl Explainer<'_> {
             waits.extend(of_shared.iter().map(|step| self.wait(&[], &Way::of_shared(step))));
         }
         if is_complete {
-            waits.extend(self.dead_ends(ways.keys().copied().filter(|id| ways[id].is_empty())));
+            waits.extend(
+                self.dead_ends(ways.keys().copied().filter(|id| ways[id].is_empty()), &continuations),
+            );
         } else {
             let text = "the instance has too many steps to list every wait".to_owned();
             waits.push(Wait { text, ..Wait::default() });
@@ -228,16 +253,23 @@ impl Explainer<'_> {
     /// Words the waits of the components that have no way. It omits those that have no variable that could change.
     ///
     /// A step may change such a component all the same: by another branch, or through a reference that is not yet set.
-    fn dead_ends(&self, components: impl Iterator<Item = ComponentId>) -> Vec<Wait> {
+    fn dead_ends(
+        &self,
+        components: impl Iterator<Item = ComponentId>,
+        continuations: &BTreeMap<ComponentId, Continuation>,
+    ) -> Vec<Wait> {
         let instance = self.interpreter.instance;
         let marking = instance.marking(self.state);
         let owners: BTreeSet<_> = instance.slots.iter().filter_map(|slot| slot.owner).collect();
         let entries = instance.entries();
-        let mut groups: BTreeMap<(Option<&str>, Vec<String>), Vec<ComponentId>> = BTreeMap::new();
+        let mut groups: BTreeMap<(Option<String>, Vec<String>), Vec<ComponentId>> = BTreeMap::new();
         for id in components.filter(|id| owners.contains(id)) {
-            let state = &instance.protocol.architecture.types[instance.type_of(id)].states[marking[id]];
-            let key = if is_sink(instance.protocol, instance.type_of(id), marking[id]) {
-                (Some(state.name.as_str()), Vec::new())
+            let ty = instance.type_of(id);
+            let state = &instance.protocol.architecture.types[ty].states[marking[id]].name;
+            let key = if is_sink(instance.protocol, ty, marking[id]) {
+                (Some(format!("no transition leaves `{state}`")), Vec::new())
+            } else if is_sink_for(continuations[&id], instance.protocol, ty, marking[id]) {
+                (Some(format!("only `unfair` steps leave `{state}`")), Vec::new())
             } else {
                 (None, self.changed_values(&entries, id))
             };
@@ -245,11 +277,11 @@ impl Explainer<'_> {
         }
 
         let mut waits = Vec::new();
-        for ((state, changed), ids) in groups {
+        for ((reason, changed), ids) in groups {
             let agents = self.names(&ids);
             let subject = subject(&agents);
-            let text = if let Some(state) = state {
-                format!("{subject} for no component: no transition leaves `{state}`")
+            let text = if let Some(reason) = reason {
+                format!("{subject} for no component: {reason}")
             } else {
                 let pronoun = if ids.len() == 1 { "it" } else { "them" };
                 let values = if changed.is_empty() { pronoun.to_owned() } else { listed(&changed) };

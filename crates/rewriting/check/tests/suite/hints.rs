@@ -18,7 +18,7 @@ struct Case {
     suggested: &'static [&'static str],
 }
 
-const CASES: [Case; 16] = [
+const CASES: [Case; 19] = [
     // A leaked lock leaves every thread in its initial state.
     Case {
         text: "var locked: bool = false; system many Thread;
@@ -177,6 +177,35 @@ const CASES: [Case; 16] = [
             system many Job;",
         size: 2,
         suggested: &["`final when forall x in Job: x.state == done & x.dirty == false;`"],
+    },
+    // A lone peer never starts. Others keep it waiting only by their states.
+    Case {
+        text: "component Peer { states idle, talking, listening; init idle; } system many Peer;
+            action call(a, b: Peer) when a != b & a.state == idle & b.state == idle { a.state := talking; b.state := listening; }
+            action turn(a, b: Peer) when a.state == talking & b.state == listening { a.state := listening; b.state := talking; }
+            action hang_up(a, b: Peer) when BUG == 0 & a.state == talking & b.state == listening {
+                a.state := idle; b.state := idle; }",
+        size: 3,
+        suggested: &["`final when forall x in Peer: x.state == idle;`"],
+    },
+    // A worker ends although a job is left.
+    Case {
+        text: "var jobs: 0..3 = 3; system many Worker;
+            component Worker { states idle, busy, done; init idle;
+                idle -> busy when jobs > 0 { jobs -= 1; } busy -> idle; idle -> done when jobs <= BUG; }",
+        size: 1,
+        suggested: &[],
+    },
+    // No prover can steer a token through a tree. The bug loses it, and leaves every node idle.
+    Case {
+        text: "component Node { states idle, holding, sending; init idle; }
+            link child(p, c); system tree Node[holding], many Node by child;
+            action prepare(a: Node) when a.state == holding { a.state := sending; }
+            action pass(a, b: Node) when (child(a, b) | child(b, a)) & a.state == sending & b.state == idle
+                & count(j in Node: j.state != idle) * #Node <= #Node * #Node {
+                a.state := idle; if BUG == 0 | child(a, b) { b.state := holding; } }",
+        size: 2,
+        suggested: &[],
     },
 ];
 

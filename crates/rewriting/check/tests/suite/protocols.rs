@@ -11,6 +11,7 @@ mod diagnostics;
 mod differential;
 mod expansion;
 mod export;
+mod forged_cases;
 mod induction;
 mod inference;
 mod known;

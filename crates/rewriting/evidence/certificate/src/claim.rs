@@ -6,10 +6,13 @@ use std::fmt::Display;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::local_deadlock::Case;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::lower::steps::history::with_definitions;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::temporal::Continuation;
+use paramcheck_rewriting_rules::live::violation::Violation as LiveViolation;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::expansion::TrivialExpansion;
@@ -317,31 +320,10 @@ impl Subject<'_> {
         proof: &AnyProof,
         budget: &Budget,
     ) -> Result<(), Rejection> {
-        // Every run of an instance may end at its bounds, although the model goes on forever. Only a monitor
-        // accounts for that.
         let protocol = self.protocol;
-        if protocol.has_value_sorts() && matches!(proof, AnyProof::Liveness(_) | AnyProof::Expansion { .. }) {
-            return Err(inapplicable("the recurrent-set rule assumes that every instance is finite"));
-        }
-
         let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
-        if let (AnyProof::Liveness(recurrence), Temporal::Liveness(property)) = (proof, temporal)
-            && let Some(expansion) = TrivialExpansion::new(protocol)
-            && expansion.violation(goal).is_some()
-        {
-            return live::check(
-                &expansion.system,
-                property,
-                &expansion.fairness(&self.granted()),
-                recurrence,
-                budget,
-            );
-        }
-
-        let (expansion, recurrence) = match proof {
-            AnyProof::Ranking(rankings) => {
-                return ranking::check(protocol, goal, &self.granted(), rankings, budget);
-            }
+        match proof {
+            AnyProof::Ranking(rankings) => ranking::check(protocol, goal, &self.granted(), rankings, budget),
             AnyProof::Extended { extension, proof } => {
                 let AnyProof::Ranking(rankings) = &**proof else {
                     return Err(wrong_kind(name));
@@ -354,12 +336,12 @@ impl Subject<'_> {
                         budget,
                     )?;
                 }
-                return ranking::check_monitors(
+                ranking::check_monitors(
                     &self.monitors(name, goal, extension)?,
                     &self.granted(),
                     rankings,
                     budget,
-                );
+                )
             }
             AnyProof::Counters { equations, obligations, proof } => {
                 let reduction = self.check_reduction(equations, obligations, budget)?;
@@ -371,42 +353,79 @@ impl Subject<'_> {
                 let goals = goals.map_err(inapplicable)?;
                 let properties: Vec<_> = self.properties.iter().map(|(name, _)| *name).zip(&goals).collect();
                 let reduced = Subject { protocol: &reduction.protocol, properties: &properties, ..*self };
-                return reduced.check_liveness(name, &temporal, proof, budget);
+                reduced.check_liveness(name, &temporal, proof, budget)
             }
             AnyProof::Relaxed { without, proof } => {
                 let relaxed = Subject { protocol: &without.apply(protocol), ..*self };
-                return relaxed.check_liveness(name, temporal, proof, budget);
+                relaxed.check_liveness(name, temporal, proof, budget)
             }
             AnyProof::Cases { proofs } => {
                 let Temporal::LocalDeadlock(local) = temporal else { return Err(wrong_kind(name)) };
                 let cases = local.cases(protocol);
                 check::compare([("number of cases", proofs.len().to_string(), cases.len().to_string())])?;
-                for (case, proof) in cases.iter().zip(proofs) {
-                    self.check_liveness(name, case, proof, budget)?;
+                for (Case { property, continuation }, proof) in cases.iter().zip(proofs) {
+                    // The other rules take `possible` to allow all steps.
+                    match continuation {
+                        Continuation::Any => self.check_liveness(name, property, proof, budget)?,
+                        Continuation::WithoutUnfair => {
+                            self.check_recurrence(name, property, *continuation, proof, budget)?
+                        }
+                    }
                 }
-                return Ok(());
+                Ok(())
             }
+            AnyProof::Liveness(_) | AnyProof::Expansion { .. } => {
+                self.check_recurrence(name, temporal, Continuation::Any, proof, budget)
+            }
+            AnyProof::Generalized { .. } => Err(nested_generalization()),
+            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Assuming { .. } => {
+                Err(wrong_kind(name))
+            }
+        }
+    }
+
+    /// Checks a proof by recurrent sets. The goal of `possible` must be reached by the steps of `continuation`.
+    fn check_recurrence(
+        &self,
+        name: &str,
+        temporal: &Temporal,
+        continuation: Continuation,
+        proof: &AnyProof,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        // Every run of an instance may end at its bounds, although the model goes on forever. Only a monitor
+        // accounts for that.
+        let protocol = self.protocol;
+        if protocol.has_value_sorts() {
+            return Err(inapplicable("the recurrent-set rule assumes that every instance is finite"));
+        }
+
+        let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
+        let check = |system, mut violation: LiveViolation, granted: Fairness, recurrence| {
+            violation.ignores_unfair = continuation == Continuation::WithoutUnfair;
+            let text = temporal.text();
+            let claim = live::LivenessClaim { system, name, text, violation: &violation, granted: &granted };
+            live::check_claim(&claim, recurrence, budget)
+        };
+
+        let trivial = TrivialExpansion::new(protocol);
+        if let AnyProof::Liveness(recurrence) = proof
+            && let Some(expansion) = &trivial
+            && let Some(violation) = expansion.violation(goal)
+        {
+            return check(&expansion.system, violation, expansion.fairness(&self.granted()), recurrence);
+        }
+
+        let (expansion, recurrence) = match proof {
             AnyProof::Liveness(recurrence) => (LiveExpansion::new(protocol, goal, budget), recurrence),
-            AnyProof::Expansion { is_coarse, proof } => {
-                let AnyProof::Liveness(recurrence) = &**proof else { return Err(wrong_kind(name)) };
+            AnyProof::Expansion { is_coarse, proof } if let AnyProof::Liveness(recurrence) = &**proof => {
                 let expand = if *is_coarse { LiveExpansion::control } else { LiveExpansion::new };
                 (expand(protocol, goal, budget), recurrence)
             }
-            AnyProof::Generalized { .. } => return Err(nested_generalization()),
-            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Assuming { .. } => {
-                return Err(wrong_kind(name));
-            }
+            _ => return Err(wrong_kind(name)),
         };
-
-        let expansion = expansion.map_err(no_expansion)?;
-        let claim = live::LivenessClaim {
-            system: &expansion.system,
-            name,
-            text: temporal.text(),
-            violation: &expansion.violation,
-            granted: &expansion.fairness(&self.granted()),
-        };
-        live::check_claim(&claim, recurrence, budget)
+        let expansion = &expansion.map_err(no_expansion)?;
+        check(&expansion.system, expansion.violation.clone(), expansion.fairness(&self.granted()), recurrence)
     }
 }
 

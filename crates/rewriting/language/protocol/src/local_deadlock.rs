@@ -1,7 +1,8 @@
 //! The built-in property `local_deadlock`: no component is ever stuck.
 //!
-//! For each component `c`, it is `possible (some enabled step changes c | c may stop)`. [`LocalDeadlock`] says which
-//! variables belong to `c`, and where it may stop. The searches, the provers and the checker all take the meaning from
+//! For each component `c`, it is `possible (some enabled step changes c | c may stop)`. If `c` has states, it must also be
+//! possible without `unfair` steps that such a step changes `c`, or that `c` may stop or is in an initial state.
+//! [`LocalDeadlock`] says which variables belong to `c`, and where it may stop. The searches, the provers and the checker all take the meaning from
 //! here. `docs/reference/properties.md` has the definition for users.
 
 use std::collections::BTreeSet;
@@ -10,7 +11,7 @@ use std::convert::Infallible;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
-use paramcheck_rewriting_rules::live::{Liveness, NamedLiveness};
+use paramcheck_rewriting_rules::live::{Liveness, NamedLiveness, Strength};
 
 use crate::model::build::{all, any, constant, equal, forall, not, read, truth, value};
 use crate::model::{
@@ -18,6 +19,7 @@ use crate::model::{
     Statement, Type, UNBOUNDED, VariableId,
 };
 use crate::property::Temporal;
+use crate::temporal::Continuation;
 
 /// The name of the property.
 pub const LOCAL_DEADLOCK: &str = "local_deadlock";
@@ -28,42 +30,66 @@ const MAX_CASES: usize = 64;
 /// The meaning of `local_deadlock` in one protocol.
 #[derive(Clone, Debug)]
 pub struct LocalDeadlock {
-    /// The types whose components can be stuck. There is at least one.
+    /// The ways in which the components of each type can be stuck. There is at least one, and the first of each type allows
+    /// all steps.
     pub types: Vec<Watched>,
 }
 
-/// A component type with a variable that some step assigns.
+/// A component type with a variable that some step assigns, and the steps that may keep its components from being stuck.
 #[derive(Clone, Debug)]
 pub struct Watched {
     /// The type.
     pub ty: TypeId,
     /// The name of a component of the type. Its id is 0.
     pub component: Local,
-    /// The assigned variables: those of the type, and the shared arrays over it.
+    /// The assigned variables other than statistics: those of the type, and the shared arrays over it.
     pub variables: Vec<VariableId>,
     /// Whether its components are only acted on: none is `self` or the first component parameter of a step.
     pub is_resource: bool,
     /// The condition that `component` may stop. It has no fault.
     pub may_stop: Expr,
+    /// The steps that may change the component, or lead to where it may stop.
+    pub continuation: Continuation,
+    /// The condition that `component` [has its initial values](Watched::has_initial_values). Only a change of the
+    /// component affects it.
+    pub is_as_initially: Expr,
+}
+
+/// A part of `local_deadlock`.
+#[derive(Clone, Debug)]
+pub struct Case {
+    /// A `possible` property about single states.
+    pub property: Temporal,
+    /// The steps that may lead to its goal.
+    pub continuation: Continuation,
 }
 
 impl LocalDeadlock {
     /// Returns the property of a lowered protocol, or `None` if no step assigns a variable of any component.
     pub fn new(protocol: &Protocol) -> Option<LocalDeadlock> {
-        let assigned = assigned_variables(protocol);
+        LocalDeadlock::ignoring(protocol, &protocol.statistics())
+    }
+
+    /// Like [`LocalDeadlock::new`], if these variables are the `statistics`.
+    pub fn ignoring(protocol: &Protocol, statistics: &[VariableId]) -> Option<LocalDeadlock> {
+        let mut assigned = assigned_variables(protocol);
+        assigned.retain(|id| !statistics.contains(id));
 
         let mut types = Vec::new();
         for ty in protocol.architecture.types.indices().filter(|ty| protocol.is_created(*ty)) {
             let is_own = |id: &VariableId| protocol.holder(*id).is_some_and(|holder| holder.ty == ty);
             let variables = assigned.iter().copied().filter(is_own).collect_vec();
             if !variables.is_empty() {
-                types.push(Watched::new(protocol, ty, variables));
+                let watched = Watched::new(protocol, ty, variables);
+                let without_unfair = watched.without_unfair(protocol);
+                types.push(watched);
+                types.extend(without_unfair);
             }
         }
         (!types.is_empty()).then_some(LocalDeadlock { types })
     }
 
-    /// Returns the description of a type, if its components can be stuck.
+    /// Returns the description of a type that allows all steps, if its components can be stuck.
     pub fn watched(&self, ty: TypeId) -> Option<&Watched> {
         self.types.iter().find(|watched| watched.ty == ty)
     }
@@ -72,14 +98,32 @@ impl LocalDeadlock {
     ///
     /// A stuck component keeps its values forever. So it suffices that for each valuation of some of its variables, it
     /// can always get another one, or stop.
-    pub fn cases(&self, protocol: &Protocol) -> Vec<Temporal> {
+    pub fn cases(&self, protocol: &Protocol) -> Vec<Case> {
         let mut cases = Vec::new();
         for watched in &self.types {
             for valuation in watched.valuations(protocol) {
-                cases.push(watched.case(protocol, &valuation));
+                let state = valuation.iter().find(|(id, _)| protocol.is_state(*id)).map(|(_, value)| *value);
+                if self.continuation_in(protocol, watched.ty, state) == watched.continuation {
+                    let property = watched.case(protocol, &valuation);
+                    cases.push(Case { property, continuation: watched.continuation });
+                }
             }
         }
         cases
+    }
+
+    /// Returns the steps that must be able to change a component whose `state` has this value, if it has one. If those that
+    /// are not `unfair` suffice, so do all.
+    pub fn continuation_in(&self, protocol: &Protocol, ty: TypeId, state: Option<i64>) -> Continuation {
+        let is_strict =
+            |watched: &Watched| watched.ty == ty && watched.continuation == Continuation::WithoutUnfair;
+        if self.types.iter().any(is_strict)
+            && state.is_some_and(|it| !initial_states(protocol, ty).contains(&it))
+        {
+            Continuation::WithoutUnfair
+        } else {
+            Continuation::Any
+        }
     }
 }
 
@@ -125,6 +169,26 @@ fn brackets(protocol: &Protocol, ty: TypeId) -> Vec<Brackets<'_>> {
         }
     }
     found
+}
+
+/// Returns the values of `state` that the `init` line of a type and the brackets of its atoms allow.
+pub fn initial_states(protocol: &Protocol, ty: TypeId) -> Vec<i64> {
+    let Some(states) = &protocol.states[ty] else { return Vec::new() };
+    let given = brackets(protocol, ty).into_iter().flatten().filter(|(id, _)| *id == states.variable);
+    let starts =
+        given.map(|(_, initial)| initial).chain([&protocol.variables[states.variable].initial]).collect_vec();
+
+    let allows = |initial: &Initial, value: &i64| match initial {
+        Initial::Any => true,
+        Initial::OneOf(values) => values.contains(value),
+        Initial::Owner | Initial::Number(_) | Initial::Neighbor(_) => unreachable!("a state is a symbol"),
+    };
+    states
+        .values
+        .iter()
+        .copied()
+        .filter(|value| starts.iter().any(|initial| allows(initial, value)))
+        .collect()
 }
 
 /// Returns the variable whose initial value stands for that of `id` in a component with these brackets, and that value.
@@ -187,7 +251,16 @@ impl Watched {
     fn new(protocol: &Protocol, ty: TypeId, variables: Vec<VariableId>) -> Watched {
         let component = Local { id: LocalId::new(0), name: "x".to_owned(), ty: Domain::Component(ty).into() };
         let is_resource = !is_active(protocol, ty);
-        let mut watched = Watched { ty, component, variables, is_resource, may_stop: truth(false) };
+        let mut watched = Watched {
+            ty,
+            component,
+            variables,
+            is_resource,
+            may_stop: truth(false),
+            continuation: Continuation::Any,
+            is_as_initially: truth(false),
+        };
+        watched.is_as_initially = watched.has_initial_values(protocol);
 
         let mut reasons = Vec::new();
         if let Some(states) = &protocol.states[ty] {
@@ -196,7 +269,7 @@ impl Watched {
             }
         }
         if is_resource {
-            reasons.push(watched.has_initial_values(protocol));
+            reasons.push(watched.is_as_initially.clone());
         }
         if let Some(mut termination) = protocol.termination.clone() {
             termination.shift_names(1);
@@ -206,6 +279,25 @@ impl Watched {
 
         watched.may_stop = any(reasons);
         watched
+    }
+
+    /// Returns the description of the same type in which no `unfair` step counts, and a component may stop in an initial
+    /// state. There is none if this one implies it.
+    fn without_unfair(&self, protocol: &Protocol) -> Option<Watched> {
+        let states = protocol.states[self.ty].as_ref()?;
+        let initial = initial_states(protocol, self.ty);
+        let can_wait = self.variables.contains(&states.variable)
+            && self
+                .unfinished_values(protocol, states.variable)?
+                .iter()
+                .any(|value| !initial.contains(value));
+        if !can_wait || !protocol.fairness.strengths().contains(&Strength::Unfair) {
+            return None;
+        }
+
+        let is_initial = initial.iter().map(|value| self.has_value(protocol, states.variable, *value));
+        let may_stop = any(is_initial.chain([self.may_stop.clone()]));
+        Some(Watched { may_stop, continuation: Continuation::WithoutUnfair, ..self.clone() })
     }
 
     /// Returns the states that the type declares as final.
@@ -361,7 +453,7 @@ impl Watched {
         });
         let type_name = &protocol.architecture.types[self.ty].name;
         let may_stop_there = self.is_resource || protocol.termination.is_some();
-        let text = match equations.join(" & ") {
+        let mut text = match equations.join(" & ") {
             equations if equations.is_empty() => {
                 format!("every {type_name} can always get to where it may stop")
             }
@@ -370,6 +462,10 @@ impl Watched {
             }
             equations => format!("every {type_name} can leave `{equations}`"),
         };
+
+        if self.continuation == Continuation::WithoutUnfair {
+            text += ", without `unfair` steps";
+        }
 
         // A property about states needs no expansion.
         if let ([(id, left)], Some(states)) = (&valuation[..], &protocol.states[self.ty])

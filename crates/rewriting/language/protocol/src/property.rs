@@ -212,12 +212,7 @@ impl Definitions<'_> {
         }
         definitions.extend(protocol.responses.iter().cloned().map(Definition::from));
 
-        if !protocol.names.omitted.contains(LOCAL_DEADLOCK)
-            && let Some(local) = LocalDeadlock::new(protocol)
-        {
-            let temporal = Temporal::LocalDeadlock(local);
-            definitions.push(Definition::temporal(LOCAL_DEADLOCK.to_owned(), Kind::Error, None, temporal));
-        }
+        definitions.extend(LocalDeadlock::new(protocol).map(Definition::from));
         definitions
     }
 
@@ -357,6 +352,12 @@ impl From<Response> for Definition {
             response.span,
             Temporal::Response(response.into()),
         )
+    }
+}
+
+impl From<LocalDeadlock> for Definition {
+    fn from(local: LocalDeadlock) -> Self {
+        Definition::temporal(LOCAL_DEADLOCK.to_owned(), Kind::Error, None, Temporal::LocalDeadlock(local))
     }
 }
 

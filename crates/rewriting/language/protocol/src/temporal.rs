@@ -106,6 +106,11 @@ impl Continuation {
         action_of(&instance.protocol.fairness, instance, &label).1 != Strength::Unfair
     }
 
+    /// Whether the continuation may take the steps of an action.
+    pub fn allows_action(self, protocol: &Protocol, id: ActionId) -> bool {
+        self == Continuation::Any || protocol.fairness.of([Subject::Action(id.index())]) != Strength::Unfair
+    }
+
     /// Returns the [steps](Interpreter::steps) from `state` that the continuation may take.
     ///
     /// # Errors
@@ -154,6 +159,8 @@ pub enum Selector {
     Port(Owner, PortId),
     /// The steps of an action that have one of these components as an argument.
     Action(Owner, ActionId),
+    /// The steps that are declared `unfair`. No formula of the user has this selector.
+    Unfair,
 }
 
 /// The identity of a step, without the values that it chooses.
@@ -312,6 +319,7 @@ impl Instance<'_> {
         };
         match selector {
             Selector::Any => true,
+            Selector::Unfair => !Continuation::WithoutUnfair.allows(self, label.origin),
             Selector::Port(owner, port) => label
                 .participants
                 .iter()
@@ -416,7 +424,7 @@ impl Instance<'_> {
         Ok(choices.into_iter().map(obligation).collect())
     }
 
-    /// Returns the obligations of `local_deadlock`: one for each component that can be stuck. It omits the types that
+    /// Returns the obligations of `local_deadlock`: one for each component and each [`Watched`](crate::local_deadlock::Watched) of its type. It omits the types that
     /// have a [frozen](crate::model::value_sorts::ValueSorts::frozen) variable.
     pub fn local_obligations(&self, local: &LocalDeadlock) -> Vec<Obligation> {
         let protocol = self.protocol;
@@ -437,7 +445,8 @@ impl Instance<'_> {
                 let slots = by_holder.remove(&component(holder)).unwrap_or_default();
                 let id = component(holder).expect("the type is not optional");
                 let change = Some(Change { component: id, variables: watched.variables.clone(), slots });
-                let demand = Demand::Possible(Target { condition, change, continuation: Continuation::Any });
+                let demand =
+                    Demand::Possible(Target { condition, change, continuation: watched.continuation });
                 obligations.push(Obligation { component: Some(id), demand, conditions: Vec::new() });
             }
         }

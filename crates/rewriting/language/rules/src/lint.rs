@@ -13,6 +13,7 @@ mod unused;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use crate::codes::warnings;
+use crate::live::Strength;
 use crate::lower::fairness;
 use crate::lower::finish::Findings;
 use crate::lower::link::Links;
@@ -42,9 +43,9 @@ pub(crate) fn system(model: &Model, system: &System, findings: &Findings, links:
     report
 }
 
-/// Returns a warning if a model declares fairness but has no liveness property.
+/// Returns a warning if a model declares fairness but has no liveness property. `unfair` also affects `local_deadlock`.
 pub fn unused_fairness(model: &Model) -> Option<Diagnostic> {
-    let first = fairness::declarations(model).next()?;
+    let first = fairness::declarations(model).find(|declaration| declaration.strength != Strength::Unfair)?;
     let message = "fairness is declared, but the model has no liveness property";
     let warning = Diagnostic::new(
         &warnings::FAIRNESS_UNUSED,

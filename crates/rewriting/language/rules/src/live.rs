@@ -2,10 +2,11 @@
 //!
 //! A *run* is either infinite or ends in a state where only unfair actions, if any, are enabled. [`fairness`] has
 //! the assumptions, [`action`] lists the actions of each rule, and [`violation`] states what a proof of a property has
-//! to refute.
+//! to refute. A proof of `possible` may state that on a system with a [`marking`].
 
 pub mod action;
 pub mod fairness;
+pub mod marking;
 pub mod numbering;
 pub mod print;
 pub mod violation;

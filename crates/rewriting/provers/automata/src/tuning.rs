@@ -141,6 +141,19 @@ pub(crate) mod possibility {
     pub(crate) const LOOK_AHEAD: usize = 3;
 }
 
+/// The choice of the transitions that a proof of `possible` drops, as for `local/noc.rws`.
+pub mod dropping {
+    /// The units of work for the attempt with all transitions, which comes first.
+    pub const WORK_BEFORE: u64 = 150;
+    /// The maximum number of choices that are tried.
+    pub(crate) const MAX_ATTEMPTS: usize = 12;
+    /// The number of sizes that are sampled, and of trees of each size.
+    pub(crate) const SIZES: usize = 3;
+    pub(crate) const TREES: usize = 4;
+    /// The number of steps after which the sampling of an instance ends.
+    pub(crate) const MAX_STEPS: usize = 20_000;
+}
+
 /// Brief attempts under less fairness than is granted, so that a verdict names the weakest level that suffices, as for
 /// `returns` of `liveness/raymond.rws` (e4e11ea65).
 pub mod fairness_levels {

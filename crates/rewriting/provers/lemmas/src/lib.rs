@@ -3,10 +3,11 @@
 //!
 //! [`equations`] fits an equation to a counter, so that a count can replace it. [`inference`] finds the lemmas that exclude
 //! an SMT solver's counterexamples to induction. Both build their formulas from the reads in `terms`.
-//! [`places`] computes place invariants without samples.
+//! [`places`] computes place invariants without samples, and [`links`] fits equations to the edges of a link.
 
 pub mod equations;
 pub mod inference;
+pub mod links;
 pub mod places;
 mod span;
 mod terms;

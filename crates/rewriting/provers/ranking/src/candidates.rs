@@ -33,6 +33,8 @@ pub(crate) const ALL: &str = "true";
 /// The kinds of candidates that are switched off.
 #[derive(Clone, Copy, Default)]
 pub struct Skipped {
+    /// The invariants that conserve a sum on each edge of a link.
+    pub conservation: bool,
     /// The sets up to a deadline, and the choices on one side of it.
     pub deadlines: bool,
     /// The equations between two variables.

@@ -3,6 +3,7 @@
 //! The steps that remain should *drain* the system: they finish the work in progress, and begin none. So a kind of steps is
 //! dropped whenever the samples still reach the goal without it.
 
+use paramcheck_base::graph::components;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::monitor::Monitor;
@@ -52,8 +53,30 @@ fn incoming(graph: &Graph) -> Vec<Vec<&Step>> {
     incoming
 }
 
+/// Whether the steps that remain without the [needless](needless_steps) ones form no cycle in the samples.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn drains(monitor: &Monitor, samples: &Samples<'_>, budget: &Budget) -> Result<bool, Stop> {
+    let dropped = needless_steps(monitor, samples, budget)?;
+    for (_, graph) in &samples.instances {
+        let mut successors = vec![Vec::new(); graph.states.len()];
+        for step in graph.steps.iter().filter(|step| !dropped.contains(&step.kind)) {
+            successors[step.source].push(step.target as u32);
+        }
+
+        let numbers = components(successors.len(), |state| &successors[state]);
+        let is_on_cycle =
+            |state: usize| successors[state].iter().any(|next| numbers[*next as usize] == numbers[state]);
+        if (0..successors.len()).any(is_on_cycle) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
 /// Returns the kinds of steps that the samples do not need in order to end the waits of `monitor`. Of two kinds that can
-/// replace each other, the first is dropped.
+/// replace each other, the first is dropped. The result includes the steps that `monitor` drops already.
 ///
 /// # Errors
 /// The budget is exhausted.
@@ -77,12 +100,12 @@ pub fn needless_steps(monitor: &Monitor, samples: &Samples<'_>, budget: &Budget)
 
         // The bounds can make a state hopeless from the start.
         let region = Region { incoming: &incoming[points[0].instance], waits };
-        let tolerated = region.hopeless(&[], budget)?;
+        let tolerated = region.hopeless(&monitor.dropped, budget)?;
         regions.push((region, tolerated));
     }
 
-    let mut dropped = Vec::new();
-    for kind in 0..monitor.steps.len() {
+    let mut dropped = monitor.dropped.clone();
+    for kind in monitor.kept_steps() {
         budget.check()?;
         dropped.push(kind);
         for (region, tolerated) in &regions {
@@ -92,5 +115,6 @@ pub fn needless_steps(monitor: &Monitor, samples: &Samples<'_>, budget: &Budget)
             }
         }
     }
+    dropped.sort_unstable();
     Ok(dropped)
 }

@@ -6,6 +6,8 @@ use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, EventualClaim, Measure, Rank, Set};
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::print::expression::name;
+use paramcheck_rewriting_protocol::temporal::Continuation;
+use paramcheck_rewriting_translation::monitor::Case;
 use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
 
 use crate::candidates::{ALL, direction};
@@ -157,6 +159,22 @@ pub fn argument(monitor: &Monitor, argument: &Argument) -> Vec<String> {
     let Some(restriction) = restriction(monitor) else { return by_contradiction(monitor, argument) };
     let reasons = by_termination(monitor, argument).unwrap_or_else(|| by_contradiction(monitor, argument));
     [vec![restriction], reasons].concat()
+}
+
+/// Returns the words that follow a waiting component if the monitor is about only some of its waits, as in
+/// ` with its initial values`.
+pub fn circumstances(monitor: &Monitor) -> String {
+    let values = match monitor.case {
+        Some(Case::Idle) => " with its initial values",
+        Some(Case::Busy) => " with other than its initial values",
+        None => "",
+    };
+    let steps = match monitor.continuation {
+        Continuation::WithoutUnfair => " outside its initial states, where no `unfair` step counts",
+        Continuation::Any => "",
+    };
+    let conjunction = if values.is_empty() || steps.is_empty() { "" } else { " and" };
+    format!("{values}{conjunction}{steps}")
 }
 
 /// Says which steps a proof keeps, if it drops any.

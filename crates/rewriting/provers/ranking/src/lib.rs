@@ -20,6 +20,6 @@ pub mod tuning;
 mod waits;
 
 pub use candidates::Skipped;
-pub use draining::needless_steps;
+pub use draining::{drains, needless_steps};
 pub use samples::{Graph, Samples};
 pub use search::{Gap, Hints, conjecture, conjecture_draining, examples};

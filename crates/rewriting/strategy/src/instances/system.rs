@@ -6,7 +6,7 @@ use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::closed::closed_set;
 use paramcheck_explicit::labeled::Labeled;
 use paramcheck_explicit::ltl::{is_safety, ltl};
-use paramcheck_explicit::monitor::Avoids;
+use paramcheck_explicit::monitor::{Avoids, Marks, Monitor};
 use paramcheck_explicit::product::Product;
 use paramcheck_explicit::result::{Limits, Report, SearchResult};
 use paramcheck_explicit::stored::Stored;
@@ -14,13 +14,14 @@ use paramcheck_explicit::system::{Action, Halt, Packed, StateGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Label};
+use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Continuation, Label};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_successors::interpreted::{self, Interpreted};
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::runs::{runs, without_choices};
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_temporal::formula::{self, Formula};
+use paramcheck_temporal::letter::holds;
 
 use super::safety::{self, Searched, Violation};
 
@@ -72,18 +73,51 @@ pub struct Question<'a> {
     pub(super) formula: &'a Formula<formula::Atom>,
     pub(super) atoms: &'a [Atom],
     pub(super) assumption: &'a Assumption,
-    /// Whether the only atom must remain reachable.
-    pub(super) is_possibility: bool,
+    /// The steps by which the atom [`GOAL`] must remain reachable, unless the formula must hold.
+    pub(super) possible_by: Option<Continuation>,
+}
+
+/// The atoms of a question about a target: it is reached, and the next step is `unfair`.
+const GOAL: formula::Atom = formula::Atom(0);
+const UNFAIR: formula::Atom = formula::Atom(1);
+
+/// The monitor that follows every run, and may decide at any time to take no more `unfair` steps.
+struct RenouncesUnfair;
+
+impl RenouncesUnfair {
+    const BEFORE: u32 = 0;
+    const AFTER: u32 = 1;
+}
+
+impl Monitor for RenouncesUnfair {
+    fn states(&self) -> u32 {
+        2
+    }
+
+    fn initial(&self) -> &[u32] {
+        &[Self::BEFORE, Self::AFTER]
+    }
+
+    fn read(&self, at: u32, letter: &[u64], each: &mut dyn FnMut(u32, Marks)) {
+        if at == Self::BEFORE {
+            each(Self::BEFORE, 0);
+        }
+        if at == Self::BEFORE || !holds(letter, UNFAIR) {
+            each(Self::AFTER, 0);
+        }
+    }
 }
 
 impl Question<'_> {
     fn decide(&self, runs: &impl Labeled<State = Packed, Unit: Sync>, limits: &Limits<'_>) -> Report {
         let stored = &Stored::within(runs, limits);
-        match self.is_possibility {
-            true => closed_set(&Product::new(stored, &Avoids(None)), formula::Atom(0), limits).report,
+        let closed = |monitor: &dyn Monitor| closed_set(&Product::new(stored, monitor), GOAL, limits).report;
+        match self.possible_by {
+            Some(Continuation::Any) => closed(&Avoids(None)),
+            Some(Continuation::WithoutUnfair) => closed(&RenouncesUnfair),
             // A cache would make the threads of a safety search take turns.
-            false if is_safety(self.formula) => ltl(runs, self.formula, limits),
-            false => ltl(stored, self.formula, limits),
+            None if is_safety(self.formula) => ltl(runs, self.formula, limits),
+            None => ltl(stored, self.formula, limits),
         }
     }
 }

@@ -13,7 +13,9 @@ use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::Expr;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Demand, Obligation, Target, numbered_atoms};
+use paramcheck_rewriting_protocol::temporal::{
+    Assumption, Atom, Continuation, Demand, Obligation, Selector, Target, numbered_atoms,
+};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_temporal::formula::Formula;
@@ -206,14 +208,18 @@ fn search_obligation(
     limits: &Limits<'_>,
 ) -> Checked {
     let limits = &Limits { order: Order::NearestFirst, job: None, ..*limits };
-    let (formula, atoms) = match &obligation.demand {
-        Demand::Formula(formula) => numbered_atoms(formula),
-        Demand::Possible(goal) => numbered_atoms(&Formula::Atom(goal.atom())),
+    let ((formula, mut atoms), possible_by) = match &obligation.demand {
+        Demand::Formula(formula) => (numbered_atoms(formula), None),
+        Demand::Possible(goal) => (numbered_atoms(&Formula::Atom(goal.atom())), Some(goal.continuation)),
     };
-    let is_possibility = matches!(obligation.demand, Demand::Possible(_));
+    if possible_by == Some(Continuation::WithoutUnfair) {
+        atoms.push(Atom::Step(Kind::Step, Selector::Unfair));
+    }
+
+    let is_possibility = possible_by.is_some();
     // A goal remains possible even where a run may end.
     let assumption = if is_possibility { &Assumption::PerComponent(Strength::Progress) } else { assumption };
-    let question = Question { formula: &formula, atoms: &atoms, assumption, is_possibility };
+    let question = Question { formula: &formula, atoms: &atoms, assumption, possible_by };
     let report = match system.decide(instance, &question, limits) {
         Ok(report) => report,
         Err(reason) => {

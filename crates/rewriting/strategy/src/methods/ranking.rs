@@ -7,6 +7,7 @@ pub mod prover;
 mod restarts;
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Phase};
@@ -16,7 +17,7 @@ use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_ranking::{Gap, Skipped, explain};
 use paramcheck_rewriting_rules::live::Fairness;
-use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::monitor::{Case, Monitor};
 
 use self::prover::{NoRanking, RankingProver};
 use crate::fairness::{below, granted, strongest};
@@ -108,6 +109,10 @@ struct Search<'s> {
     kind: Guides,
     /// The fairness levels that remain. They ascend, so the proofs for earlier monitors remain valid.
     levels: VecDeque<Fairness>,
+    /// The monitors of the guide, of which some may have been replaced by their cases.
+    monitors: Vec<&'s Monitor>,
+    /// The attempts that remain for the next monitor, or for the one whose case that is.
+    division: Division<'s>,
     /// The proofs for the first monitors.
     rankings: Vec<Ranking>,
     /// The argument of each, as lines of text.
@@ -116,6 +121,20 @@ struct Search<'s> {
     invariants: Vec<String>,
     /// The search for the next one.
     prover: Option<RankingProver<'s>>,
+}
+
+/// The order in which a monitor is tried as a whole, and by its cases. A busy component moves if the system drains, and an
+/// idle one if work backs up to it.
+#[derive(Clone, Copy)]
+enum Division<'s> {
+    /// The order has not been chosen.
+    Open,
+    /// The monitor is tried, and then its cases.
+    CasesNext,
+    /// The cases from this position on are tried, and then this monitor.
+    WholeNext(usize, &'s Monitor),
+    /// Nothing follows the current attempt.
+    Last,
 }
 
 impl<'s> Search<'s> {
@@ -128,11 +147,23 @@ impl<'s> Search<'s> {
             guide,
             kind,
             levels: levels.into(),
+            monitors: guide.monitors.iter().collect(),
+            division: Division::Open,
             rankings: Vec::new(),
             arguments: Vec::new(),
             invariants: Vec::new(),
             prover: None,
         }
+    }
+
+    /// Replaces some monitors, of which one is being tried, and goes on with the first new one. It keeps the samples.
+    fn replace(&mut self, positions: Range<usize>, monitors: &'s [Monitor], seed: u64) {
+        self.rankings.truncate(positions.start);
+        self.arguments.truncate(positions.start);
+        self.monitors.splice(positions, monitors);
+
+        let earlier = self.prover.take().expect("a monitor is being tried");
+        self.prover.insert(RankingProver::draining(&monitors[0], seed)).samples = earlier.samples;
     }
 
     fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
@@ -147,14 +178,30 @@ impl<'s> Search<'s> {
 
         let start = if self.kind == Guides::Draining { RankingProver::draining } else { RankingProver::new };
         let skipped = Skipped {
+            conservation: problem.tuning.skips("ranking/conservation"),
             deadlines: problem.tuning.skips("ranking/deadlines"),
             equations: problem.tuning.skips("ranking/equations"),
         };
 
+        let may_divide = self.kind == Guides::Draining && !problem.tuning.skips("ranking/cases");
+
         budget.progress.enter(Phase::Proving);
-        while let Some(monitor) = self.guide.monitors.get(self.rankings.len()) {
+        while let Some(&monitor) = self.monitors.get(self.rankings.len()) {
             let prover = self.prover.get_or_insert_with(|| start(monitor, problem.tuning.seed));
             prover.hints.skipped = skipped;
+            if let Division::Open = self.division {
+                let position = self.rankings.len();
+                if !may_divide || monitor.cases.is_empty() {
+                    self.division = Division::Last;
+                } else if prover.prefers_cases(budget)? {
+                    self.division = Division::WholeNext(position, monitor);
+                    self.replace(position..position + 1, &monitor.cases, problem.tuning.seed);
+                    continue;
+                } else {
+                    self.division = Division::CasesNext;
+                }
+            }
+
             let proved = prover.prove(&self.levels[0], Depth::Broad, budget);
             if let Some(tree) = prover.samples.faulty() {
                 problem.seen.borrow_mut().faulty.get_or_insert_with(|| tree.clone());
@@ -165,11 +212,14 @@ impl<'s> Search<'s> {
                     self.arguments.push(explain::argument(&prover.monitor, &ranking.argument));
                     self.rankings.push(ranking);
                     self.invariants.append(&mut prover.invariants);
+                    if monitor.case != Some(Case::Idle) {
+                        self.division = Division::Open;
+                    }
 
                     // The monitors of `local_deadlock` have the same protocol, so they can share their samples.
                     let finished = self.prover.take().expect("the prover has run");
                     if let LiveGoal::LocalDeadlock(_) = task.live_goal()
-                        && let Some(next) = self.guide.monitors.get(self.rankings.len())
+                        && let Some(next) = self.monitors.get(self.rankings.len())
                     {
                         self.prover.insert(start(next, problem.tuning.seed)).samples = finished.samples;
                     }
@@ -182,6 +232,19 @@ impl<'s> Search<'s> {
                     return Err(stop.into());
                 }
                 Err(NoRanking::Gap(_)) if self.levels.len() > 1 => _ = self.levels.pop_front(),
+                Err(NoRanking::Gap(_)) if let Division::CasesNext = self.division => {
+                    let position = self.rankings.len();
+                    self.division = Division::Last;
+                    self.replace(position..position + 1, &monitor.cases, problem.tuning.seed);
+                }
+                Err(NoRanking::Gap(_)) if let Division::WholeNext(position, whole) = self.division => {
+                    self.division = Division::Last;
+                    self.replace(
+                        position..position + whole.cases.len(),
+                        std::slice::from_ref(whole),
+                        problem.tuning.seed,
+                    );
+                }
                 Err(NoRanking::Gap(gap)) => {
                     if is_explained {
                         task.note(Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.into()));
@@ -199,7 +262,7 @@ impl<'s> Search<'s> {
 
         let mut argument = self.guide.lines(&task.property.name, &self.invariants);
         argument.extend(match task.live_goal() {
-            LiveGoal::LocalDeadlock(_) => by_types(&self.guide.monitors, &self.arguments),
+            LiveGoal::LocalDeadlock(_) => by_types(&self.monitors, &self.arguments),
             LiveGoal::States(_) | LiveGoal::Response(_) => self.arguments.concat(),
         });
         Ok(Proof::Ranking {
@@ -213,14 +276,16 @@ impl<'s> Search<'s> {
 }
 
 /// Joins the `arguments` for the monitors of `local_deadlock`. Each is written once, after the types that it serves.
-fn by_types(monitors: &[Monitor], arguments: &[Vec<String>]) -> Vec<String> {
-    let name = explain::subject(&monitors[0], 0);
+fn by_types(monitors: &[&Monitor], arguments: &[Vec<String>]) -> Vec<String> {
+    let name = explain::subject(monitors[0], 0);
+    let proofs =
+        monitors.iter().map(|monitor| explain::circumstances(monitor)).zip_eq(arguments).collect_vec();
     let mut lines = Vec::new();
-    for argument in arguments.iter().unique() {
-        let served = monitors.iter().zip_eq(arguments).filter(|(_, own)| *own == argument);
+    for proof @ (circumstances, argument) in proofs.iter().unique() {
+        let served = monitors.iter().zip_eq(&proofs).filter(|(_, own)| *own == proof);
         let mut types = served.map(|(monitor, _)| monitor.protocol.type_name(&monitor.subjects()[0].ty));
         lines.push(format!(
-            "Goal for each {} `{name}`: a step can change it, or it may stop.",
+            "Goal for each {} `{name}`{circumstances}: a step can change it, or it may stop.",
             types.join(" or ")
         ));
         lines.extend_from_slice(argument);

@@ -8,23 +8,24 @@ use std::collections::VecDeque;
 
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_rewriting_automata::direct::live::{LivenessOutcome, RecurrentSet};
+use paramcheck_rewriting_automata::tuning::dropping::WORK_BEFORE;
 use paramcheck_rewriting_automata::tuning::fairness_levels::{STATES_PER_RECURRENT_SET, WORK_BELOW};
 use paramcheck_rewriting_certificate::check::live::LivenessClaim;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
-use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_protocol::temporal::{Assumption, Continuation};
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_translation::expansion::Variables;
 use rustc_hash::FxHashSet;
 
-use self::prover::prove_claim;
+use self::prover::{Approach, prove_claim};
 use crate::Status;
 use crate::fairness::{below, granted, strongest};
 use crate::instances::encoded::Violated;
 use crate::methods::{Input, Method, over_inputs};
 use crate::task::{Ending, Obstacle, Proof, RecurrenceProof, Task};
-use crate::views::{LiveView, Probe, Problem};
+use crate::views::{LiveView, Problem};
 use crate::work::{EXPANSION, RECURRENT_SETS, metered, translating};
 
 /// Starts the searches with all variables that can affect the property, and with only those that it reads.
@@ -45,10 +46,10 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<
         let Goal::Temporal(temporal) = task.goal else {
             unreachable!("the method is for liveness properties")
         };
-        let mut resume = |property: &Temporal, task: &mut Task<'_>| {
+        let mut resume = |property: &Temporal, case, task: &mut Task<'_>| {
             let current = match &mut search {
                 Some(current) => current,
-                none => none.insert(Search::new(problem, property, variables, turn.budget)?),
+                none => none.insert(Search::new(problem, property, case, variables, turn.budget)?),
             };
             let outcome = current.resume(task, turn.budget)?;
             search = None;
@@ -56,14 +57,18 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<
         };
 
         let Temporal::LocalDeadlock(local) = temporal else {
-            return Ok(match resume(temporal, task)? {
+            return Ok(match resume(temporal, None, task)? {
                 Outcome::Proved(proof) => Proof::Recurrence(proof).into(),
                 Outcome::Violated(found) => (*found).into(),
             });
         };
 
         for case in &local.cases(problem.subject.protocol)[proved.len()..] {
-            match resume(case, task)? {
+            let outcome = resume(&case.property, Some(case.continuation), task);
+            if matches!(outcome, Err(Ending::Paused | Ending::Exhausted)) {
+                task.note(Obstacle::OpenCase(case.property.text().to_owned()));
+            }
+            match outcome? {
                 Outcome::Proved(proof) => proved.push(proof),
                 Outcome::Violated(found) => return Ok((*found).into()),
             }
@@ -87,19 +92,29 @@ struct Search<'p, 's> {
     view: LiveView<'s>,
     /// The fairness levels below the granted one that remain to be tried, the weakest first.
     weaker: VecDeque<Fairness>,
+    /// For a case, the approaches that remain to be tried before the thorough one.
+    early: VecDeque<Approach>,
     /// The instances of recurrent sets in which no lasso was found.
     searched: FxHashSet<RewritingTree>,
 }
 
 impl<'p, 's> Search<'p, 's> {
+    /// `case` has the continuation, if `property` is a case of `local_deadlock`.
     fn new(
         problem: &'p Problem<'s>,
         property: &Temporal,
+        case: Option<Continuation>,
         variables: Variables,
         budget: &Budget,
     ) -> Result<Self, Ending> {
         let goal = property.goal().expect("the method is for liveness properties");
-        let view = translating(budget, EXPANSION, |budget| problem.live_system(goal, variables, budget))?;
+        let mut view = translating(budget, EXPANSION, |budget| problem.live_system(goal, variables, budget))?;
+        view.violation.ignores_unfair = case == Some(Continuation::WithoutUnfair);
+
+        let mut early = VecDeque::new();
+        if case.is_some() && !problem.tuning.skips("recurrent-sets/dropping") {
+            early.extend([Approach::Brief, Approach::Dropping]);
+        }
         let mut weaker = below(problem.subject.fairness, &problem.subject.protocol.fairness);
         weaker.retain(|_| !goal.is_possibility());
         Ok(Search {
@@ -107,6 +122,7 @@ impl<'p, 's> Search<'p, 's> {
             text: property.text().to_owned(),
             view,
             weaker: weaker.into(),
+            early,
             searched: FxHashSet::default(),
         })
     }
@@ -114,7 +130,9 @@ impl<'p, 's> Search<'p, 's> {
     fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Result<Outcome, Ending> {
         while let Some(level) = self.weaker.front().cloned() {
             if !task.refuted_levels.contains_key(&strongest(&level)) {
-                match budget.bounded(WORK_BELOW, |budget| self.attempt(task, &level, budget))? {
+                match budget
+                    .bounded(WORK_BELOW, |budget| self.attempt(task, &level, Approach::Brief, budget))?
+                {
                     Status::Proved(proof) => return Ok(Outcome::Proved(proof)),
                     Status::Violated(found) => {
                         _ = task.refuted_levels.insert(strongest(&level), found.net.tree().clone())
@@ -126,10 +144,23 @@ impl<'p, 's> Search<'p, 's> {
         }
 
         let granted = granted(self.problem.subject.fairness, &self.problem.subject.protocol.fairness);
-        match self.attempt(task, &granted, budget)? {
+        let mut status = Status::Unknown(None);
+        while let (Some(&approach), Status::Unknown(_)) = (self.early.front(), &status) {
+            let work = if approach == Approach::Brief { WORK_BEFORE } else { u64::MAX };
+            status = budget.bounded(work, |budget| self.attempt(task, &granted, approach, budget))?;
+            if let Status::Unknown(_) = status {
+                budget.check()?;
+                self.early.pop_front();
+            }
+        }
+        if let Status::Unknown(_) = status {
+            status = self.attempt(task, &granted, Approach::Thorough, budget)?;
+        }
+
+        match status {
             Status::Proved(proof) => Ok(Outcome::Proved(proof)),
             Status::Violated(found) => {
-                Ok(Outcome::Violated(self.problem.shortened(task, found, budget)?.into()))
+                Ok(Outcome::Violated(self.problem.shrunk(task, found, budget)?.into()))
             }
             Status::Unknown(recurrent_set) => {
                 // The recurrent sets of a coarse expansion are mostly spurious.
@@ -153,9 +184,10 @@ impl<'p, 's> Search<'p, 's> {
         &mut self,
         task: &mut Task<'_>,
         level: &Fairness,
+        approach: Approach,
         budget: &Budget,
     ) -> Result<Status<RecurrenceProof, Violated, Option<RecurrentSet>>, Ending> {
-        let Search { problem, text, view, searched, weaker } = self;
+        let Search { problem, text, view, searched, .. } = self;
         let name = &task.property.name;
 
         let mut lasso = None;
@@ -167,7 +199,7 @@ impl<'p, 's> Search<'p, 's> {
 
             let mut query = problem.query(task);
             query.assumptions = vec![Assumption::PerAction(level.clone())];
-            match problem.search_instance(&tree, query, STATES_PER_RECURRENT_SET, Probe::Exhaustive, budget) {
+            match problem.search_instance(&tree, query, STATES_PER_RECURRENT_SET, budget) {
                 Ok(Status::Proved(())) => task.cleared.push(tree),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),
                 Ok(Status::Violated(found)) => lasso = Some(Ok(found)),
@@ -186,7 +218,7 @@ impl<'p, 's> Search<'p, 's> {
             granted: &fairness,
         };
         let outcome = metered(budget, RECURRENT_SETS, |budget| {
-            prove_claim(&claim, weaker.is_empty(), &problem.tuning.invariants, is_real, budget)
+            prove_claim(&claim, approach, &problem.tuning.invariants, is_real, budget)
         })?;
 
         Ok(match (lasso, outcome) {

@@ -19,11 +19,12 @@ use paramcheck_text::source::Span;
 
 pub use self::lemma::LivenessLemma;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
-use paramcheck_rewriting_protocol::local_deadlock::{LocalDeadlock, Watched};
+use paramcheck_rewriting_protocol::local_deadlock::Watched;
 use paramcheck_rewriting_protocol::model::build::{all, any, is, not, place, read, truth, values};
 use paramcheck_rewriting_protocol::model::{
     ActionId, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Statement, Type, Variable, VariableId,
 };
+use paramcheck_rewriting_protocol::temporal::Continuation;
 
 /// The number of subjects up to which an `exists` on the left of `~>` adds one.
 const MAX_SUBJECTS: usize = 3;
@@ -79,6 +80,8 @@ struct Wait {
     /// `None` if the only wait begins with the run.
     from: Option<Expr>,
     to: Expr,
+    /// For `local_deadlock`, the component whose change also ends the wait.
+    watched: Option<Watched>,
 }
 
 impl Wait {
@@ -127,7 +130,7 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
                 from = Some(body);
             }
             subjects.sort_by_key(|subject| subject.ty.component().is_none());
-            return vec![Wait { subjects, from: from.cloned(), to: response.to.clone() }];
+            return vec![Wait { subjects, from: from.cloned(), to: response.to.clone(), watched: None }];
         }
         LiveGoal::LocalDeadlock(local) => {
             // The monitor adds the other end of such a wait: that a step can change the component.
@@ -135,6 +138,7 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
                 subjects: vec![watched.component.clone()],
                 from: Some(truth(true)),
                 to: watched.may_stop.clone(),
+                watched: Some(watched.clone()),
             };
             return local.types.iter().map(wait).collect();
         }
@@ -145,7 +149,7 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
     let by_some = rewriter.some_in(&violation.avoided);
     let Some(waiting) = &violation.waiting else {
         let from = if violation.is_from_start { None } else { Some(truth(true)) };
-        return vec![Wait { subjects: Vec::new(), from, to: by_some }];
+        return vec![Wait { subjects: Vec::new(), from, to: by_some, watched: None }];
     };
     let subjects = rewriter.owners(waiting);
     subjects
@@ -154,6 +158,7 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
             from: Some(rewriter.is_in(&subject, waiting)),
             to: any([rewriter.is_in(&subject, &violation.serving), by_some.clone()]),
             subjects: vec![subject],
+            watched: None,
         })
         .collect()
 }
@@ -179,10 +184,35 @@ pub struct Monitor {
     pub is_termination: bool,
     /// Whether the property is of the form `possible`.
     pub is_possibility: bool,
+    /// The steps that the property allows on the way to its goal. The actions that it excludes are always dropped.
+    pub continuation: Continuation,
+    /// The values that the component has during the wait, if this monitor is one of the `cases` of another.
+    pub case: Option<Case>,
+    /// For `local_deadlock`, the monitors of both cases, unless one of them is empty. Together they can replace this one.
+    pub cases: Vec<Monitor>,
+}
+
+/// A class of the values of a component. A stuck component stays in its class forever.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Case {
+    /// Its initial values.
+    Idle,
+    /// All other values.
+    Busy,
+}
+
+impl Case {
+    /// Returns the name of the case in a certificate.
+    pub fn name(self) -> &'static str {
+        match self {
+            Case::Idle => "idle",
+            Case::Busy => "busy",
+        }
+    }
 }
 
 impl Monitor {
-    /// Returns the monitors of a property: one for each type whose components can wait.
+    /// Returns the monitors of a property: one for each type whose components can wait, and for `local_deadlock`, for each of its continuations.
     ///
     /// # Errors
     /// A condition of the protocol or the property has no translation.
@@ -201,7 +231,7 @@ impl Monitor {
     fn new(
         protocol: &Protocol,
         goal: LiveGoal<'_>,
-        Wait { subjects, from, to }: &Wait,
+        Wait { subjects, from, to, watched }: &Wait,
     ) -> Result<Monitor, Inexpressible> {
         // Of infinitely many subjects, as in `nat.*`, none need be the rightmost that starves.
         if subjects.iter().any(|subject| protocol.is_value_sort(&subject.ty)) {
@@ -222,9 +252,14 @@ impl Monitor {
             dropped: Vec::new(),
             is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),
             is_possibility: goal.is_possibility(),
+            continuation: Continuation::Any,
+            case: None,
+            cases: Vec::new(),
         };
-        if let LiveGoal::LocalDeadlock(local) = goal {
-            monitor.end_waits_at_changes(local);
+        if let Some(watched) = watched {
+            monitor.exclude_steps(watched.continuation)?;
+            monitor.end_waits_at_changes(watched);
+            monitor.cases = monitor.by_cases(watched);
         }
 
         // A fault on the left of `~>` counts as true.
@@ -239,19 +274,43 @@ impl Monitor {
         Ok(monitor)
     }
 
-    /// Lets the wait of a component also end where a step can change it.
-    fn end_waits_at_changes(&mut self, local: &LocalDeadlock) {
-        let component = &self.subjects()[0];
-        let watched = component.ty.component().and_then(|ty| local.watched(ty));
-        let watched = watched.expect("the subject is a component of a watched type");
+    /// Drops the actions that a `continuation` may not take. The interactions may still fire, but no proof relies on them.
+    fn exclude_steps(&mut self, continuation: Continuation) -> Result<(), Inexpressible> {
+        self.continuation = continuation;
+        let excluded =
+            self.protocol.actions.indices().filter(|id| !continuation.allows_action(&self.protocol, *id));
+        self.drop_steps(&excluded.map(Idx::index).collect_vec())
+    }
 
+    /// Lets the wait of a component also end where a kept step can change it.
+    fn end_waits_at_changes(&mut self, watched: &Watched) {
+        let component = &self.subjects()[0];
         let mut rewriter = Rewriter::avoiding(&self.protocol, self.subjects());
-        let can_change =
-            any(self.steps.iter().map(|step| step.can_change(&mut rewriter, watched, component)));
+        let steps = self.kept_steps().map(|step| &self.steps[step]);
+        let can_change = any(steps.map(|step| step.can_change(&mut rewriter, watched, component)));
         self.goes_on.body = all([self.goes_on.body.clone(), not(can_change)]);
     }
 
-    /// Returns the monitor in which some kinds of steps neither fire during a wait nor get fairness.
+    /// Returns the monitors whose waits also end where the component leaves a case, if both cases have values.
+    fn by_cases(&self, watched: &Watched) -> Vec<Monitor> {
+        let component = slice::from_ref(&watched.component);
+        let Ok(is_idle) = Condition::new(&self.protocol, component, &watched.is_as_initially) else {
+            return Vec::new();
+        };
+        if is(&is_idle.body, true) || is(&is_idle.body, false) {
+            return Vec::new();
+        }
+
+        let mut cases = Vec::new();
+        for (case, condition) in [(Case::Idle, is_idle.clone()), (Case::Busy, is_idle.negated())] {
+            let mut monitor = Monitor { case: Some(case), ..self.clone() };
+            monitor.goes_on.body = all([condition.body, self.goes_on.body.clone()]);
+            cases.push(monitor);
+        }
+        cases
+    }
+
+    /// Returns the monitor in which further kinds of steps neither fire during a wait nor get fairness.
     ///
     /// That suffices for `possible`, which asks for only one path: every reachable state has a maximal run of the other
     /// steps that is strongly fair to each of them. The protocol keeps all steps, so its invariants cover them.
@@ -267,11 +326,23 @@ impl Monitor {
             return Err(format!("there is no step {step} to drop"));
         }
 
+        let mut monitor = self.clone();
+        monitor.drop_steps(dropped).map_err(|reason| reason.to_string())?;
+        Ok(monitor)
+    }
+
+    /// Adds to the dropped steps. Nothing removes one, so no proof can rely on a step that the property excludes.
+    fn drop_steps(&mut self, steps: &[usize]) -> Result<(), Inexpressible> {
+        if steps.is_empty() {
+            return Ok(());
+        }
+        self.dropped = self.dropped.iter().chain(steps).copied().sorted().dedup().collect();
+
         // Without unions, no fair action has a dropped member.
-        let single = fair_actions(&self.protocol, &self.steps, &Fairness::default());
-        let mut actions = single.map_err(|reason| reason.to_string())?;
-        actions.retain(|action| action.members.iter().all(|id| !dropped.contains(&id.index())));
-        Ok(Monitor { actions, dropped: dropped.to_vec(), ..self.clone() })
+        let mut actions = fair_actions(&self.protocol, &self.steps, &Fairness::default())?;
+        actions.retain(|action| action.members.iter().all(|id| !self.dropped.contains(&id.index())));
+        self.actions = actions;
+        Ok(())
     }
 
     /// Returns the positions of the kinds of steps that are not dropped.

@@ -11,11 +11,13 @@ use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
-use paramcheck_rewriting_protocol::temporal::{Demand, Target};
+use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
 use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
 use paramcheck_rewriting_strategy::instances::temporal::Refutation;
 use paramcheck_text::counts::plural;
 use rustc_hash::FxHashMap;
+
+use super::unfair::{failing_continuation, part};
 
 /// The maximum number of transitions that are explored beyond the last state.
 const MAX_TRANSITIONS: usize = 5_000;
@@ -29,7 +31,10 @@ pub(crate) fn continue_run(
     let run = &mut refutation.lasso.run;
     let first = &interpreter.instance.net.components()[refutation.component?].name;
 
-    let steps = Future::explore(interpreter, local, run.last()).ok()?.steps_to_most_stuck(run.last())?;
+    // An `unfair` step must not release the component.
+    let continuation = failing_continuation(interpreter, local, run.last(), refutation.component).ok()?;
+    let future = Future::explore(interpreter, &part(local, continuation), continuation, run.last()).ok()?;
+    let steps = future.steps_to_most_stuck(run.last())?;
     let last = steps.last()?.target.as_ref().ok()?;
     if StuckTest::new(interpreter.instance, local).judge(interpreter, last, None).ok()? != Truth::Violated {
         return None;
@@ -46,6 +51,7 @@ pub(crate) fn continue_run(
 /// The states that are reachable from one state, in breadth-first order, as far as they have been explored.
 struct Future<'a> {
     interpreter: &'a Interpreter<'a>,
+    continuation: Continuation,
     /// The variables that do not distinguish states.
     unobserved: Vec<VariableId>,
     states: Vec<State>,
@@ -56,7 +62,12 @@ struct Future<'a> {
 }
 
 impl<'a> Future<'a> {
-    fn explore(interpreter: &'a Interpreter<'a>, local: &LocalDeadlock, start: &State) -> Result<Self, Stop> {
+    fn explore(
+        interpreter: &'a Interpreter<'a>,
+        local: &LocalDeadlock,
+        continuation: Continuation,
+        start: &State,
+    ) -> Result<Self, Stop> {
         let instance = interpreter.instance;
         let mut targets: Vec<Target> = Vec::new();
         for obligation in instance.local_obligations(local) {
@@ -76,7 +87,7 @@ impl<'a> Future<'a> {
         let mut position = 0;
         while position < states.len() && transitions < MAX_TRANSITIONS {
             let state = interpreter.spread(&states[position]);
-            let steps = interpreter.steps(&state, &interpreter.known(&state))?;
+            let steps = continuation.steps(interpreter, &state)?;
             transitions += steps.len();
 
             let is_open = interpreter.is_open(&state)?;
@@ -102,7 +113,7 @@ impl<'a> Future<'a> {
         for unstuck in &mut unstuck {
             unstuck.extend(position..states.len());
         }
-        Ok(Future { interpreter, unobserved, states, predecessors, unstuck })
+        Ok(Future { interpreter, continuation, unobserved, states, predecessors, unstuck })
     }
 
     /// Returns the position of the first state in which the fewest components are not stuck.
@@ -132,7 +143,7 @@ impl<'a> Future<'a> {
             let wanted = observation(&self.states[position]);
             let is_wanted =
                 |step: &Step| step.target.as_ref().is_ok_and(|target| observation(target) == wanted);
-            let steps = self.interpreter.steps(&state, &self.interpreter.known(&state)).ok()?;
+            let steps = self.continuation.steps(self.interpreter, &state).ok()?;
             let step = steps.into_iter().find(is_wanted)?;
             state = step.target.clone().ok()?;
             taken.push(step);

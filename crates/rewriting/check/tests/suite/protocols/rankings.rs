@@ -327,8 +327,12 @@ fn numbers_are_neither_owners_nor_ranks_that_grow() {
         ("growing-queue", ownerless, "does not belong"),
     ] {
         let subject = Subject::new(&corpus::read_case(&format!("rewriting/tokens/{model}.rws")).text, "goal");
-        let rankings =
-            vec![Ranking { dropped: Vec::new(), argument: all_stop(vec![claim], 1), proofs: Vec::new() }];
+        let rankings = vec![Ranking {
+            case: None,
+            dropped: Vec::new(),
+            argument: all_stop(vec![claim], 1),
+            proofs: Vec::new(),
+        }];
         let rejection = subject.check(&RankingCertificate { rankings }).unwrap_err().to_string();
         assert!(rejection.contains(reason), "{rejection}");
     }

@@ -164,8 +164,8 @@ fn no_proof_of_a_possible_condition_is_refuted() {
 /// Compares `local_deadlock` with its definition, in single instances and for all sizes. Each prover runs alone, so that
 /// no counterexample of the other hides a wrong proof.
 #[expect(clippy::print_stdout, reason = "a long run reports how many instances it has compared")]
-fn local_deadlocks(seeds: impl Iterator<Item = u64>) {
-    let cases = generate(seeds, random::bystanders::text);
+fn local_deadlocks(text: fn(u64) -> String, seeds: impl Iterator<Item = u64>) {
+    let cases = generate(seeds, text);
 
     let mut verdicts = Vec::new();
     for case in &cases {
@@ -193,17 +193,31 @@ fn local_deadlocks(seeds: impl Iterator<Item = u64>) {
         ..rankings
     };
     recurrent_sets.run();
+
+    let dropping = Row { prover: stuck::by_dropping, minimums: &[("proofs", OneIn(20))], ..recurrent_sets };
+    dropping.run();
 }
 
 #[test]
 fn local_deadlock_agrees_with_its_definition() {
-    local_deadlocks(seeds(60, 100));
+    local_deadlocks(random::bystanders::text, seeds(60, 100));
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn slow_local_deadlock_agrees_with_its_definition_on_many_models() {
-    local_deadlocks(1..=1_000);
+    local_deadlocks(random::bystanders::text, 1..=1_000);
+}
+
+#[test]
+fn local_deadlock_with_failures_agrees_with_its_definition() {
+    local_deadlocks(random::bystanders::with_failures, seeds(60, 100));
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn slow_local_deadlock_with_failures_agrees_with_its_definition_on_many_models() {
+    local_deadlocks(random::bystanders::with_failures, 1..=1_000);
 }
 
 #[test]

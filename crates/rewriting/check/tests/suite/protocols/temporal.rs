@@ -11,7 +11,7 @@ use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::InvariantChoice;
-use paramcheck_rewriting_strategy::methods::recurrent_sets::prover::prove_claim;
+use paramcheck_rewriting_strategy::methods::recurrent_sets::prover::{Approach, prove_claim};
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::live;
 use paramcheck_rewriting_translation::expansion::LiveExpansion;
@@ -155,7 +155,8 @@ pub(super) fn is_proved(protocol: &Protocol, expansion: &LiveExpansion) -> bool 
     let violation = &expansion.violation;
     let claim = LivenessClaim { system: &expansion.system, name: "it", text: "", violation, granted };
     let budget = Budget::unlimited().with_work(1_600);
-    let outcome = prove_claim(&claim, false, &InvariantChoice::default(), &mut |_| false, &budget).unwrap();
+    let outcome =
+        prove_claim(&claim, Approach::Brief, &InvariantChoice::default(), &mut |_| false, &budget).unwrap();
     matches!(outcome, LivenessOutcome::Proved(_))
 }
 

@@ -22,6 +22,7 @@ mod read;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::live::marking::Marked;
 use paramcheck_rewriting_rules::live::violation::{Violation, excluded};
 use paramcheck_rewriting_rules::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_rules::system::System;
@@ -73,6 +74,24 @@ pub fn check(
 /// A [`Rejection`] that names the first failure. [`Rejection::Stopped`] implies nothing about the
 /// certificate: the budget or the checker's own work limit is exhausted.
 pub fn check_claim(
+    claim: &LivenessClaim<'_>,
+    certificate: &LivenessCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    if !certificate.marked {
+        return check_as_given(claim, certificate, budget);
+    }
+
+    let Some(Marked { system, violation, fairness }) =
+        &Marked::new(claim.system, claim.violation, claim.granted)
+    else {
+        return Err(malformed("marked", "only a proof of `possible` for each component may mark one"));
+    };
+    check_as_given(&LivenessClaim { system, violation, granted: fairness, ..*claim }, certificate, budget)
+}
+
+/// Like [`check_claim`], for the system that the certificate is about.
+fn check_as_given(
     claim: &LivenessClaim<'_>,
     certificate: &LivenessCertificate,
     budget: &Budget,

@@ -17,7 +17,7 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_syntax::parser::parse_safety;
-use paramcheck_rewriting_translation::monitor::{Condition, Inexpressible, Monitor, Rewriter, Time};
+use paramcheck_rewriting_translation::monitor::{Case, Condition, Inexpressible, Monitor, Rewriter, Time};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::source::Span;
 
@@ -72,8 +72,25 @@ pub fn check_monitors(
     certificate: &RankingCertificate,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    compare([("number of rankings", certificate.rankings.len().to_string(), monitors.len().to_string())])?;
-    for (monitor, Ranking { dropped, argument, proofs }) in monitors.iter().zip(&certificate.rankings) {
+    // The certificate says only which monitors are divided. Their cases come from the model.
+    let mut required = Vec::new();
+    for monitor in monitors {
+        let is_divided =
+            certificate.rankings.get(required.len()).is_some_and(|ranking| ranking.case.is_some());
+        if is_divided && !monitor.cases.is_empty() {
+            required.extend(&monitor.cases);
+        } else {
+            required.push(monitor);
+        }
+    }
+
+    compare([("number of rankings", certificate.rankings.len().to_string(), required.len().to_string())])?;
+    for (monitor, Ranking { case, dropped, argument, proofs }) in
+        required.into_iter().zip(&certificate.rankings)
+    {
+        let [claimed, expected] =
+            [case.as_deref(), monitor.case.map(Case::name)].map(|name| name.unwrap_or("none"));
+        compare([("case", claimed.to_owned(), expected.to_owned())])?;
         let monitor = &monitor.dropping(dropped).map_err(Rejection::Ranking)?;
         Obligations::new(monitor, granted, argument, budget)?.check(proofs, budget)?;
     }

@@ -40,6 +40,12 @@ pub struct LivenessCertificate {
     pub property: String,
     /// The strength that the proof assumes for each subject of the model's declarations; `None` for `possible`.
     pub fairness: Option<Vec<FairItem>>,
+    /// Whether the proof is about the system in which the starving component is marked. Only a proof of `possible` may be.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub marked: bool,
+    /// The transitions that the proof drops, written as in `moves`. Only a proof of `possible` may have any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dropped: Vec<String>,
     /// The safety properties that the proof relies on.
     pub lemmas: Vec<SafetyLemma>,
     /// The proof that no run ends in violation; none for `terminates`.

@@ -11,7 +11,7 @@ use super::clauses::ClauseCertificate;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RankingCertificate {
-    /// A proof for each monitor of the property.
+    /// A proof for each monitor of the property, or for each of its cases.
     pub rankings: Vec<Ranking>,
 }
 
@@ -19,6 +19,9 @@ pub struct RankingCertificate {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Ranking {
+    /// For `local_deadlock`, the case that it is about: `idle`, and then `busy`. Together they replace one monitor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub case: Option<String>,
     /// The kinds of steps that the argument drops. Only a proof of `possible` may have any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dropped: Vec<usize>,

@@ -256,7 +256,7 @@ fn by_cases(text: &str, count: usize) -> Value {
 
     let mut proofs = Vec::new();
     for case in cases.iter().take(count) {
-        proofs.push(by_rankings(protocol, case.goal().unwrap(), &[], &[own_step()]));
+        proofs.push(by_rankings(protocol, case.property.goal().unwrap(), &[], &[own_step()]));
     }
     json!({ "kind": "cases", "proofs": proofs })
 }
@@ -281,4 +281,76 @@ fn cases_prove_no_other_property() {
     for property in ["may", "will", "bad"] {
         assert_rejected(check(text, property, proof, None), "different kind");
     }
+}
+
+/// Returns a model in which only `wake` leaves `waiting`, with further `items`.
+fn sleeper(items: &str) -> String {
+    format!(
+        "component P {{ states idle, waiting; init idle; }} system many P; var x: bool = false;
+         action wake(p: P) when p.state == waiting {{ p.state := idle; }}
+         action sleep(p: P) when p.state == idle {{ p.state := waiting; }}
+         action toss() {{ x := !x; }} {items}"
+    )
+}
+
+#[test]
+fn an_unfair_action_changes_no_component_that_waits() {
+    assert_never_stuck(&sleeper("unfair sleep;"));
+    assert_stuck(&sleeper("unfair wake;"));
+}
+
+#[test]
+fn dropping_another_action_restores_no_unfair_one() {
+    // The first fair action would be `wake`. The forger's obligations are those of the model in which it is not unfair.
+    let fair = &protocol(&sleeper(""));
+    let local = LocalDeadlock::new(fair).unwrap();
+    let monitor = &Monitor::all(fair, LiveGoal::LocalDeadlock(&local)).unwrap()[0];
+    let rankings = [ranking(monitor, &[], &[]), ranking(monitor, &[1, 2], &[own_step()])];
+
+    let proof = &json!({ "kind": "ranking", "rankings": rankings });
+    assert_rejected(check(&sleeper("unfair wake;"), LOCAL_DEADLOCK, proof, None), "there is no action 0");
+}
+
+#[test]
+fn a_case_without_unfair_steps_has_no_proof_by_rankings() {
+    let text = &sleeper("unfair wake;");
+    let protocol = &protocol(text);
+    let mut proofs = Vec::new();
+    for (case, dropped) in LocalDeadlock::new(protocol).unwrap().cases(protocol).iter().zip([[0, 2], [1, 2]])
+    {
+        proofs.push(by_rankings(protocol, case.property.goal().unwrap(), &dropped, &[own_step()]));
+    }
+    assert_rejected(
+        check(text, LOCAL_DEADLOCK, &json!({ "kind": "cases", "proofs": proofs }), None),
+        "different kind",
+    );
+}
+
+/// Checks a proof that has a ranking for each of the named cases of the only monitor. None needs a lemma.
+fn divided(action: &str, names: &[Option<&str>]) -> Result<(), String> {
+    let text = &model(action);
+    let protocol = &protocol(text);
+    let local = LocalDeadlock::new(protocol).unwrap();
+    let monitor = &Monitor::all(protocol, LiveGoal::LocalDeadlock(&local)).unwrap()[0];
+
+    let mut rankings = Vec::new();
+    for name in names {
+        let mut proof = ranking(&monitor.cases[usize::from(*name == Some("busy"))], &[], &[]);
+        proof["case"] = json!(name);
+        rankings.push(proof);
+    }
+    check(text, LOCAL_DEADLOCK, &json!({ "kind": "ranking", "rankings": rankings }), None)
+}
+
+#[test]
+fn the_cases_of_a_ranking_cover_its_type() {
+    let [idle, busy] = [Some("idle"), Some("busy")];
+    divided(FLIP, &[idle, busy]).unwrap();
+
+    // Only an idle component can change.
+    assert_rejected(divided(RAISE, &[idle, busy]), "a helpful action is enabled");
+    assert_rejected(divided(RAISE, &[idle]), "number of rankings");
+    assert_rejected(divided(RAISE, &[idle, idle]), "case");
+    assert_rejected(divided(RAISE, &[idle, None]), "case");
+    assert_rejected(divided(RAISE, &[None]), "a helpful action is enabled");
 }

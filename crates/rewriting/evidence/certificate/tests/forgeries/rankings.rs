@@ -55,7 +55,7 @@ pub(crate) fn argue(items: &str, lemmas: &[RankingLemma]) -> Result<(), String> 
             if has_probes { json!({ "induction": { "lemmas": [], "error": [[]] } }) } else { json!({}) };
         proofs.push(certificate(&fields));
     }
-    check_rankings(&protocol, vec![Ranking { dropped: Vec::new(), argument, proofs }])
+    check_rankings(&protocol, vec![Ranking { case: None, dropped: Vec::new(), argument, proofs }])
 }
 
 pub(crate) fn set(names: &[&str], condition: &str) -> Set {
@@ -142,6 +142,7 @@ fn a_set_is_about_the_waiting_component() {
 #[test]
 fn every_monitor_and_obligation_needs_a_proof() {
     let unproved = Ranking {
+        case: None,
         dropped: Vec::new(),
         argument: Argument { lemmas: Vec::new(), helpful: Vec::new() },
         proofs: Vec::new(),

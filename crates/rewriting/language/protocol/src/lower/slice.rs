@@ -16,7 +16,6 @@ use paramcheck_rewriting_syntax::print::print;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{items, lower};
-use crate::local_deadlock::{LOCAL_DEADLOCK, assigned_except};
 use crate::lower::declarations::architecture::{atoms, states};
 use crate::lower::declarations::assumptions::{allow_all_sizes, always_occurs};
 use crate::lower::declarations::value_sorts::variables;
@@ -72,12 +71,6 @@ impl Slice {
         let globals = whole.names.globals.keys();
         protocol.names.omitted = globals.filter(|name| omitted.occur_in(name)).cloned().collect();
 
-        // Updating a statistic changes its component. That matters unless the component changes its state too.
-        let alone = assigned_except(whole, |arrow, _| arrow.to.is_some_and(|to| !arrow.from.contains(&to)));
-        let is_omitted = |id| whole.holder(id).is_some() && omitted.occur_in(&whole.variables[id].name);
-        if alone.into_iter().any(is_omitted) {
-            protocol.names.omitted.insert(LOCAL_DEADLOCK.to_owned());
-        }
         (has_steps && keeps_values).then_some(Slice { syntax, protocol, omitted })
     }
 }

@@ -25,7 +25,6 @@ pub struct Names {
     /// The names that expressions can use anywhere, each with its first declaration.
     pub(crate) globals: FxHashMap<String, (Global, Span)>,
     /// The global names that a slice has omitted. A printed lemma must not hide them, so that it fits the whole model.
-    /// They include `local_deadlock` if that is about an omitted variable.
     pub(crate) omitted: FxHashSet<String>,
     /// The variables of the component types, by name.
     pub(crate) fields: FxHashMap<String, Vec<VariableId>>,

@@ -174,11 +174,20 @@ impl Actions<'_> {
             let case = self.fairness.cases.get(&(rule, id));
             let key = case.map(|case| case.action).or(class.union.map(|(union, _)| union));
             for member in self.members((rule, id), class, type_of) {
-                actions.push((key, Action { strength: class.strength, members: vec![member] }));
+                let strength = if self.is_dropped(&member) { Strength::Unfair } else { class.strength };
+                actions.push((key, Action { strength, members: vec![member] }));
                 (actions.len() <= MAX_ACTIONS).then_some(())?;
             }
         }
         Some(united(actions))
+    }
+
+    /// Whether a named or picked participant may take a [dropped](Fairness::dropped) transition.
+    fn is_dropped(&self, member: &Member) -> bool {
+        let single = member.parties.iter().filter(|party| !party.is_all());
+        let mut numbers = single.flat_map(|party| party.moves.ones());
+        !self.fairness.dropped.is_empty()
+            && numbers.any(|number| self.fairness.dropped.contains(&self.numbering.transition(number)))
     }
 
     /// Returns the transitions on these ports, where `None` stands for the internal ones.
@@ -258,7 +267,8 @@ impl Actions<'_> {
             let subject = Subject::Internal(component, self.fairness.written(component, moves[0].1));
             let parties = vec![self.party(Role::Named(variable), &moves, None)];
             let members = vec![Member { interaction: None, parties }];
-            (self.fairness.union_of(subject), Action { strength: self.fairness.of([subject]), members })
+            let strength = self.fairness.of_internal(component, moves[0].1);
+            (self.fairness.union_of(subject), Action { strength, members })
         }))
     }
 

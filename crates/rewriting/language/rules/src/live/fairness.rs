@@ -70,6 +70,10 @@ pub struct Fairness {
     /// In an expansion that omits some variables, the transitions on ports that some of their values disable. They may
     /// fire, but they do not make an action count as enabled.
     pub uncertain: BTreeSet<(TypeId, TransitionId)>,
+    /// In a proof of `possible`, the transitions that make a step unfair if a named or picked participant takes them.
+    pub dropped: BTreeSet<(TypeId, TransitionId)>,
+    /// In such a proof, other assumptions whose unfair interactions are unfair here too.
+    pub unfair_under: Option<Box<Fairness>>,
 }
 
 /// The fairness of an interaction at a node.
@@ -120,6 +124,14 @@ impl Fairness {
         self.declared(subjects).unwrap_or(self.otherwise.strength)
     }
 
+    /// Returns the strength of an internal transition.
+    pub fn of_internal(&self, component: TypeId, transition: TransitionId) -> Strength {
+        if self.dropped.contains(&(component, transition)) {
+            return Strength::Unfair;
+        }
+        self.of([Subject::Internal(component, self.written(component, transition))])
+    }
+
     /// Returns the union that a subject belongs to.
     pub fn union_of(&self, subject: Subject) -> Option<usize> {
         if let Grouping::Union(union) = self.named.get(&subject)?.grouping { Some(union) } else { None }
@@ -132,6 +144,22 @@ impl Fairness {
         system: &System,
         (rule, id): (RuleId, InteractionId),
         type_of: impl Fn(VariableId) -> TypeId,
+    ) -> Class {
+        let mut class = self.own_class(system, (rule, id), &type_of);
+        if let Some(other) = &self.unfair_under
+            && other.own_class(system, (rule, id), &type_of).strength == Strength::Unfair
+        {
+            class.strength = Strength::Unfair;
+        }
+        class
+    }
+
+    /// Like [`Fairness::class`], but ignores [`Fairness::unfair_under`].
+    fn own_class(
+        &self,
+        system: &System,
+        (rule, id): (RuleId, InteractionId),
+        type_of: &dyn Fn(VariableId) -> TypeId,
     ) -> Class {
         let interaction = &system.rules[rule].interactions[id];
         let named = interaction

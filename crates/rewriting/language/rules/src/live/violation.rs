@@ -7,10 +7,9 @@ use paramcheck_base::graph::reachable;
 use paramcheck_base::index::{Idx, IndexVec};
 
 use super::action::Party;
-use super::fairness::Subject;
 use super::numbering::Numbering;
 use super::{Fairness, Liveness, Places, Strength};
-use crate::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
+use crate::component::{ComponentType, PortId, State, StateId, Transition, TransitionId, TypeId};
 use crate::error::structure::{self, Order, Relation, Set, StructuralFormula, Subformula};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
 use crate::quantified_interaction::{MAX_QUANTIFIED, Quantified, Quantifier, Region};
@@ -91,6 +90,8 @@ pub struct Violation {
     pub is_infinite: bool,
     /// Whether the run stays in a bottom strongly connected component of the state space, and takes all its steps.
     pub is_exhaustive: bool,
+    /// Whether that is a component of the steps that are not unfair. All steps may lead to it.
+    pub ignores_unfair: bool,
 }
 
 /// The states that a component may be in, late in a violating run.
@@ -253,6 +254,29 @@ pub fn excluded(system: &System, exclusions: &[Exclusion]) -> (System, NamedErro
 }
 
 impl Violation {
+    /// Returns the fairness of an exhaustive run that takes no step with a `dropped` transition, given the model's
+    /// fairness `granted`. The run takes no step that is unfair under the result, and is strongly fair to each other one.
+    ///
+    /// From a state that cannot reach the goal of `possible`, such a run exists for every choice of `dropped`.
+    pub fn exhaustive_fairness(
+        &self,
+        system: &System,
+        granted: &Fairness,
+        dropped: &BTreeSet<(TypeId, TransitionId)>,
+    ) -> Fairness {
+        let mut fairness =
+            Fairness { uncertain: dropped.clone(), dropped: dropped.clone(), ..Fairness::finest() };
+        if self.ignores_unfair {
+            for (id, ty) in system.types.enumerate() {
+                let unfair =
+                    ty.internal_transitions().filter(|(transition, _)| is_unfair(granted, id, *transition));
+                fairness.dropped.extend(unfair.map(|(transition, _)| (id, transition)));
+            }
+            fairness.unfair_under = Some(granted.clone().into());
+        }
+        fairness
+    }
+
     /// Returns the possible domains of the component of a variable, given that no reachable state is in one of
     /// `exclusions`. They are restricted only if an instance atom of the rule creates the component.
     pub fn domains(
@@ -399,8 +423,8 @@ impl Violation {
     }
 }
 
-fn is_unfair(fairness: &Fairness, component: TypeId, internal: crate::component::TransitionId) -> bool {
-    fairness.of([Subject::Internal(component, fairness.written(component, internal))]) == Strength::Unfair
+fn is_unfair(fairness: &Fairness, component: TypeId, internal: TransitionId) -> bool {
+    fairness.of_internal(component, internal) == Strength::Unfair
 }
 
 /// Returns types for the named participants of an interaction with which it is not unfair, and whether these are all.

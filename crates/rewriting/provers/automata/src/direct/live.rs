@@ -16,6 +16,7 @@
 mod certify;
 mod conditions;
 mod decide;
+mod dropping;
 mod exclusions;
 mod fixpoint;
 mod junction;
@@ -26,6 +27,9 @@ mod query;
 mod recurrent_set;
 mod strategy;
 
+use std::collections::BTreeSet;
+
+pub use dropping::decide_dropping;
 use paramcheck_base::limits::Phase;
 pub use query::{Problem, Reachable};
 pub use recurrent_set::RecurrentSet;
@@ -35,5 +39,5 @@ pub use strategy::LivenessOutcome;
 /// attempt is passed to `is_real`; if that confirms a violation, the search ends.
 pub fn decide(problem: &Problem<'_>, is_real: &mut dyn FnMut(&RecurrentSet) -> bool) -> LivenessOutcome {
     problem.budget.progress.enter(Phase::Proving);
-    strategy::run(&query::Query::new(problem), is_real)
+    strategy::run(&query::Query::new(problem, &BTreeSet::new()), is_real)
 }

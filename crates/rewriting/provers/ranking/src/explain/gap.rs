@@ -11,7 +11,7 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Place, Protocol, Stat
 use paramcheck_rewriting_protocol::print::expression::name;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
-use super::{argument, listed, set_name, statement, tuple};
+use super::{argument, circumstances, listed, set_name, statement, tuple};
 use crate::Gap;
 use crate::candidates::Candidates;
 use crate::candidates::deadlines::Deadline;
@@ -59,7 +59,7 @@ pub fn summary(monitor: &Monitor, gap: &Gap) -> String {
     }
     match waiters.len() {
         0 => text,
-        1 => format!("while `{}` waits, {text}", waiters[0]),
+        1 => format!("while `{}` waits{}, {text}", waiters[0], circumstances(monitor)),
         _ => format!("while `{}` wait, {text}", waiters.join(", ")),
     }
 }

@@ -10,10 +10,11 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
 use paramcheck_rewriting_clauses::{Depth, Movers, Options, Outcome};
+use paramcheck_rewriting_lemmas::links::conserved;
 use paramcheck_rewriting_ranking::tuning::arguments::{MAX_ARGUMENTS, MAX_BLOCKED};
 use paramcheck_rewriting_ranking::tuning::draining::INFERENCE_FACTOR;
 use paramcheck_rewriting_ranking::{
-    Gap, Hints, Samples, conjecture, conjecture_draining, explain, invariants, needless_steps,
+    Gap, Hints, Samples, conjecture, conjecture_draining, drains, explain, invariants, needless_steps,
 };
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
@@ -201,6 +202,23 @@ impl<'a> RankingProver<'a> {
         Ok(())
     }
 
+    /// Whether the samples suggest that the steps stop in each case of the monitor, but not in the whole.
+    pub(crate) fn prefers_cases(&mut self, budget: &Budget) -> Result<bool, Stop> {
+        let Some(Draining { whole, .. }) = self.draining else { return Ok(false) };
+        metered(budget, SAMPLES, |budget| {
+            self.samples.complete(budget)?;
+            if drains(whole, &self.samples, budget)? {
+                return Ok(false);
+            }
+            for case in &whole.cases {
+                if !drains(case, &self.samples, budget)? {
+                    return Ok(false);
+                }
+            }
+            Ok(true)
+        })
+    }
+
     /// Returns the gap of the argument that came closest to a proof, if any has been tried.
     pub(crate) fn closest(&self) -> Option<&Gap> {
         // If only the last obligation of some argument is open, that says the most.
@@ -294,7 +312,13 @@ impl<'a> RankingProver<'a> {
                 later.start.clear();
             }
             self.invariants = discharge.proved_invariants(&outcomes.outcomes);
-            return Ok(Ranking { dropped: self.monitor.dropped.clone(), argument: argument.clone(), proofs });
+            let case = self.monitor.case.map(|case| case.name().to_owned());
+            return Ok(Ranking {
+                case,
+                dropped: self.monitor.dropped.clone(),
+                argument: argument.clone(),
+                proofs,
+            });
         };
 
         let gap = match first {
@@ -334,9 +358,13 @@ impl<'a> RankingProver<'a> {
             Err(Rejection::Stopped(stop)) => return Err(stop.into()),
             Err(other) => return Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
         };
-        let generated = metered(budget, SAMPLES, |budget| {
+        let mut generated = metered(budget, SAMPLES, |budget| {
             invariants::conjecture(&self.monitor, &self.samples, argument, budget)
         })?;
+        if self.monitor.case.is_some() && !self.hints.skipped.conservation {
+            let protocol = &self.monitor.protocol;
+            generated.extend(metered(budget, SAMPLES, |budget| conserved(protocol, &self.samples, budget))?);
+        }
 
         let mut options = Options { depth, seed: self.restarts.seed, ..Options::default() };
         if self.draining.is_some() {

@@ -10,14 +10,25 @@ use paramcheck_rewriting_successors::nets::system::search::reachable;
 
 use crate::recheck::accepted;
 
-/// Tries to prove `claim`, with less effort unless its fairness level `is_last`. The checker has accepted the proof.
+/// The way in which the engine tries a claim.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Approach {
+    /// With limited effort, since another attempt follows.
+    Brief,
+    /// With limited effort, and without some transitions. The claim must be about `possible`.
+    Dropping,
+    /// With any effort.
+    Thorough,
+}
+
+/// Tries to prove `claim`. The checker has accepted the proof.
 /// The search ends early at a recurrent set of fair runs that `is_real`.
 ///
 /// # Errors
 /// The certificate fails its recheck.
 pub fn prove_claim(
     claim: &LivenessClaim<'_>,
-    is_last: bool,
+    approach: Approach,
     invariants: &InvariantChoice,
     is_real: &mut dyn FnMut(&RecurrentSet) -> bool,
     budget: &Budget,
@@ -31,10 +42,11 @@ pub fn prove_claim(
         fairness,
         invariants,
         reachable: |net, max_states, budget, each| reachable(net, max_states, budget, each),
-        effort: if is_last { u64::MAX } else { MAX_EFFORT_BELOW },
+        effort: if approach == Approach::Thorough { u64::MAX } else { MAX_EFFORT_BELOW },
         budget,
     };
-    let outcome = engine::decide(&problem, is_real);
+    let decide = if approach == Approach::Dropping { engine::decide_dropping } else { engine::decide };
+    let outcome = decide(&problem, is_real);
 
     let LivenessOutcome::Proved(certificate) = &outcome else { return Ok(outcome) };
     budget.progress.enter(Phase::Certifying);

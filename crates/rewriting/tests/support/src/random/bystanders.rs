@@ -3,7 +3,9 @@
 //! The name of a type gives its part in `local_deadlock`: see [`RESOURCE`] and [`CONSTANT`]. Every other type has a step
 //! of its own, and a variable or a state that some step assigns. All types of values are finite.
 
+use itertools::Itertools;
 use paramcheck_base::random::Random;
+use paramcheck_rewriting_protocol::lower;
 
 use super::links::pick;
 
@@ -80,6 +82,52 @@ pub fn text(seed: u64) -> String {
         _ => ring(random, part),
     };
     format!("{model}\n{bystander}\n")
+}
+
+/// The states in which the components of some type start. No other type has a state with one of these names.
+pub const INITIAL_STATES: [&str; 7] = ["idle", "s0", "tick", "set", "free", "ready", "busy"];
+
+/// The end of each line of [`with_failures`] that is about a statistic. The model has the same runs without these lines.
+pub const STATISTIC: &str = "// statistic";
+
+/// Like [`text`], with `unfair` steps, and often with a statistic.
+pub fn with_failures(seed: u64) -> String {
+    let mut text = text(seed);
+    let random = &mut Random::new(!seed);
+    let protocol = lower::load(&text).protocol.expect("the model is valid");
+    let system = &protocol.architecture;
+
+    let mut steps = system.ports.iter().cloned().collect_vec();
+    for action in &protocol.actions {
+        let owner = action.arrow.as_ref().map(|arrow| format!("{}.", system.types[arrow.owner].name));
+        steps.push(format!("{}{}", owner.unwrap_or_default(), action.name));
+    }
+    let mut unfair = steps.into_iter().unique().filter(|_| random.below(7) == 0).collect_vec();
+
+    let actors = system.types.enumerate().filter(|(_, ty)| ![RESOURCE, CONSTANT].contains(&ty.name.as_str()));
+    let (id, ty) = pick(random, &actors.collect_vec());
+    let name = &ty.name;
+    if protocol.states[id].is_some() && (unfair.is_empty() || random.below(3) == 0) {
+        // In the other states, a thread uses its references.
+        let safe = ty.states.iter().filter(|state| !["one", "two"].contains(&state.name.as_str()));
+        let state = &pick(random, &safe.collect_vec()).name;
+        text += &format!("action crash(c: {name}) {{ c.state := {state}; }}\n");
+        unfair.push("crash".to_owned());
+    }
+    if !unfair.is_empty() {
+        text += &format!("unfair {};\n", unfair.join(", "));
+    }
+
+    if random.below(3) == 0 {
+        let start = format!("component {name} {{");
+        text = text.replace(&start, &format!("{start}\nvar age: nat = 0; {STATISTIC}\n"));
+        text += &format!("action grow() {{ for c in {name} {{ c.age += 1; }} }} {STATISTIC}\n");
+
+        // A slice keeps the numbers that a property reads.
+        let reader = format!("invariant young = forall c in {name}: c.age != 7; {STATISTIC}\n");
+        text += sometimes(random, 2, &reader);
+    }
+    text
 }
 
 /// Returns `text` once in `odds` times, and otherwise nothing.

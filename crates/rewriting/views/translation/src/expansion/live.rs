@@ -145,8 +145,6 @@ impl LiveExpansion {
         let conditions = goal.conditions();
         if protocol.has_value_sorts() {
             return unsupported("the model has an unbounded type");
-        } else if goal.is_possibility() && protocol.can_fault() {
-            return unsupported("the types alone do not exclude a fault in every step");
         } else if let LiveGoal::Response(Response { locals, .. }) = goal
             && (locals.len() > 1 || locals.iter().any(|local| local.ty.component().is_none()))
         {

@@ -329,6 +329,19 @@ impl<'a> Builder<'a> {
             }
         }
 
+        // An interaction that can never fire would still have to preserve every invariant.
+        if self.splitter.keeps_arguments {
+            let has_moves = |&(port, variable): &(PortId, VariableId)| {
+                let types = &written.variables[variable].types;
+                behavior
+                    .ports
+                    .iter()
+                    .any(|it| it.port == port && types.contains(&it.ty) && !it.moves.is_empty())
+            };
+            let possible = written.interactions.iter().filter(|it| it.participants.iter().all(has_moves));
+            rule.interactions = possible.cloned().collect();
+        }
+
         rule.links.clear();
         for interaction in rule.interactions.iter_mut() {
             interaction.participants.iter_mut().for_each(|(_, variable)| *variable = shifted(*variable));

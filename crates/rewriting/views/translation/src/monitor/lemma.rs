@@ -50,7 +50,7 @@ impl Monitor {
             return Err("an induction needs a property about the components of one type");
         }
 
-        for Wait { subjects, from, to } in waits {
+        for Wait { subjects, from, to, .. } in waits {
             let from = from.ok_or(NO_RESPONSE)?;
             if subjects.iter().any(|subject| !self.protocol.is_actor(&subject.ty)) {
                 return Err("it quantifies over values other than components");

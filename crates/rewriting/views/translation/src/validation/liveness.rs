@@ -58,8 +58,10 @@ pub(super) fn compare(
     }
     let steps = states.iter().flat_map(|state| state.images.iter().map(move |step| (state, step)));
     if expansion.violation.is_exhaustive {
-        // An additional step could make the goal of `possible` reachable.
-        for (state, step) in steps {
+        // An additional step could make the goal of `possible` reachable. Every proof also shows that no runtime error is.
+        for (state, step) in
+            steps.filter(|(state, _)| state.sample.steps.iter().all(|step| step.target.is_ok()))
+        {
             if state.concrete.iter().all(|concrete| concrete.target != step.target) {
                 return samples.mismatch(
                     state.sample,
@@ -238,12 +240,11 @@ pub(super) fn wait_of(
         LiveGoal::LocalDeadlock(local) => {
             // A step that the bounds cut may change the component.
             let mut ends = interpreter.is_open(state)?;
-            let steps = interpreter.steps(state, &interpreter.known(state))?;
             for obligation in instance.local_obligations(local) {
                 if let Demand::Possible(goal) = &obligation.demand
                     && obligation.component == component(arguments[0])
                 {
-                    ends |= goal.is_changed(state, &steps)
+                    ends |= goal.is_changed(state, &goal.continuation.steps(interpreter, state)?)
                         || interpreter.holds(&goal.condition, state)? != Ok(false);
                 }
             }

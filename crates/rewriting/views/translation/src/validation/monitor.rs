@@ -15,6 +15,7 @@ use super::{Compared, Monitored};
 use crate::monitor::{Condition, FairAction, Monitor, Rewriter, StepKind, Time};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::build::values;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::action_of;
@@ -36,10 +37,18 @@ pub(super) fn compare(
     budget: &Budget,
 ) -> Compared {
     let original = samples.interpreter.instance;
-    for monitor in &monitored.monitors {
+    for (position, monitor) in monitored.monitors.iter().enumerate() {
+        // Each monitor of `local_deadlock` is about one of its parts.
+        let part;
+        let mut goal = monitored.goal;
+        if let LiveGoal::LocalDeadlock(local) = goal {
+            part = LocalDeadlock { types: vec![local.types[position].clone()] };
+            goal = LiveGoal::LocalDeadlock(&part);
+        }
+
         let instance = Instance::new(&monitor.protocol, original.net, signature, budget)?;
         let interpreter = Interpreter::new(&instance, budget);
-        let comparison = Comparison { goal: monitored.goal, monitor, samples, interpreter };
+        let comparison = Comparison { goal, monitor, samples, interpreter };
         for sample in &samples.all {
             comparison.beginnings(sample)?;
             for has_waited in [false, true] {

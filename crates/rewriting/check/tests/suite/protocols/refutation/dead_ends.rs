@@ -41,7 +41,7 @@ fn text(seed: u64) -> String {
         4 => random::combination::text(seed),
         5 => protocol(seed, Fragment::Whole).0,
         6 => random::capacities::text(seed),
-        _ => Edit::Clock.apply(&random::bystanders::text(seed)).unwrap(),
+        _ => Edit::Clock.apply(&random::bystanders::with_failures(seed)).unwrap(),
     }
 }
 

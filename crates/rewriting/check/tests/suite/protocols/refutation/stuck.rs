@@ -1,22 +1,30 @@
 //! The reference implementation of `local_deadlock`, and its comparison with the search of one instance.
 //!
-//! It is written from the definition: a component is stuck in a state if no continuation of the run changes it, or
-//! reaches a state in which it may stop. It shares only the steps with the checker, and needs the models of
+//! It is written from the definition: a component is stuck in a state if no continuation of the run changes it, apart from its statistics, or
+//! reaches a state in which it may stop. Unless it is in an initial state, only continuations without `unfair` steps count. It shares only the steps with the checker, and needs the models of
 //! [`bystanders`], whose type names identify the resources.
 
 use std::collections::{BTreeSet, HashMap};
 
+use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Options, Selection, Verdict};
+use paramcheck_rewriting_automata::direct::live::LivenessOutcome;
+use paramcheck_rewriting_automata::strategy::InvariantChoice;
+use paramcheck_rewriting_certificate::check::live::LivenessClaim;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State, reference, signature};
+use paramcheck_rewriting_protocol::local_deadlock::{self, LocalDeadlock};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::temporal::{Assumption, Continuation};
+use paramcheck_rewriting_strategy::methods::recurrent_sets::prover::{Approach, prove_claim};
 use paramcheck_rewriting_test_support::nets;
 use paramcheck_rewriting_test_support::random::bystanders;
+use paramcheck_rewriting_translation::expansion::LiveExpansion;
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::term::print_term;
 
-use super::harness::Case;
+use super::harness::{Case, Finding, Findings};
 use super::provers::decide;
 
 /// The name of the property.
@@ -36,8 +44,15 @@ struct Graph {
     states: Vec<State>,
     /// The number of initial states, which come first.
     initial: usize,
-    /// The positions of the successors of each state.
-    successors: Vec<Vec<usize>>,
+    /// The steps from each state.
+    successors: Vec<Vec<Edge>>,
+}
+
+/// A step of a [`Graph`].
+struct Edge {
+    /// The position of its target.
+    target: usize,
+    is_unfair: bool,
 }
 
 impl Graph {
@@ -52,16 +67,18 @@ impl Graph {
         let initial = states.len();
 
         let mut positions: HashMap<State, usize> = states.iter().cloned().zip(0..).collect();
+        let declared = Assumption::PerAction(interpreter.instance.protocol.fairness.clone());
         let mut successors = Vec::new();
         while let Some(state) = states.get(successors.len()) {
             let mut targets = Vec::new();
             for step in interpreter.steps(state, &interpreter.known(state)).unwrap() {
+                let is_unfair = declared.is_unfair(interpreter.instance, &step.label(interpreter.instance));
                 let target = step.target.expect("the models have no runtime errors");
                 let position = *positions.entry(target.clone()).or_insert(states.len());
                 if position == states.len() {
                     states.push(target);
                 }
-                targets.push(position);
+                targets.push(Edge { target: position, is_unfair });
             }
             successors.push(targets);
 
@@ -103,7 +120,9 @@ impl Graph {
                 let is_same = |target: usize| {
                     slots.iter().all(|slot| self.states[target][*slot] == self.states[source][*slot])
                 };
-                self.successors[source].iter().all(|target| earlier.contains(target) && is_same(*target))
+                let is_initial = is_in_initial_state(interpreter.instance, component, &self.states[source]);
+                let mut counted = self.successors[source].iter().filter(|edge| is_initial || !edge.is_unfair);
+                counted.all(|edge| earlier.contains(&edge.target) && is_same(edge.target))
             });
             if stuck == earlier {
                 return stuck;
@@ -123,6 +142,46 @@ fn own_slots(instance: &Instance<'_>, component: ComponentId) -> Vec<SlotId> {
         }
     }
     own
+}
+
+/// Whether a component is in an initial state, or has no states.
+fn is_in_initial_state(instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
+    let name = instance.state_slot(component).map(|slot| instance.protocol.symbol(state[slot]));
+    name.is_none_or(|name| bystanders::INITIAL_STATES.contains(&name))
+}
+
+/// Returns the protocol of a model without its statistics.
+fn without_statistics(case: &Case) -> Protocol {
+    let text = case.text.lines().filter(|line| !line.ends_with(bystanders::STATISTIC)).join("\n");
+    Case { seed: case.seed, text }.protocol()
+}
+
+/// Proves every case by recurrent sets that drop transitions, even if it would not need to.
+pub(super) fn by_dropping(case: &Case) -> Findings {
+    let protocol = &without_statistics(case);
+    let budget = &Budget::unlimited().with_work(300);
+    let is_proved = |part: &local_deadlock::Case| {
+        let Ok(mut expansion) = LiveExpansion::new(protocol, part.property.goal().unwrap(), budget) else {
+            return false;
+        };
+        expansion.violation.ignores_unfair = part.continuation == Continuation::WithoutUnfair;
+
+        let granted = &expansion.fairness(&protocol.fairness);
+        let claim = LivenessClaim {
+            system: &expansion.system,
+            name: NAME,
+            text: "",
+            violation: &expansion.violation,
+            granted,
+        };
+        let outcome =
+            prove_claim(&claim, Approach::Dropping, &InvariantChoice::default(), &mut |_| false, budget);
+        matches!(outcome.unwrap(), LivenessOutcome::Proved(_))
+    };
+
+    let is_proved = LocalDeadlock::new(protocol).unwrap().cases(protocol).iter().all(is_proved);
+    let finding = if is_proved { Finding::Proved(Vec::new()) } else { Finding::Open };
+    Findings::from([(NAME.to_owned(), finding)])
 }
 
 fn may_stop(interpreter: &Interpreter<'_>, component: ComponentId, state: &State) -> bool {
@@ -161,7 +220,7 @@ fn instances(protocol: &Protocol) -> Vec<Net> {
 
 /// Returns the property if a small instance has a local deadlock.
 pub(super) fn by_definition(case: &Case) -> BTreeSet<String> {
-    let protocol = &case.protocol();
+    let protocol = &without_statistics(case);
     let is_stuck = |net: &Net| local_deadlocks(protocol, net).is_some_and(|found| !found.is_empty());
     BTreeSet::from_iter(instances(protocol).iter().any(is_stuck).then(|| NAME.to_owned()))
 }
@@ -170,7 +229,7 @@ pub(super) fn by_definition(case: &Case) -> BTreeSet<String> {
 /// components of some local deadlock. Returns the verdicts.
 pub(super) fn compare_instances(case: &Case) -> Vec<Verdict> {
     let budget = &Budget::unlimited();
-    let protocol = &case.protocol();
+    let protocol = &without_statistics(case);
     let model = case.model();
 
     let mut verdicts = Vec::new();

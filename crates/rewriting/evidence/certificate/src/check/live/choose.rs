@@ -135,7 +135,7 @@ impl<'c> Chooser<'c> {
         let mut choices = weakest(query, store, vec![(outline, false)], &self.to_come[0])?;
 
         let mut position = 0;
-        for Conditions { steps, cases } in &self.conditions {
+        for Conditions { steps, cases, .. } in &self.conditions {
             for (_, condition) in steps {
                 let firing = satisfying(
                     query,
@@ -206,16 +206,29 @@ impl<'c> Chooser<'c> {
         let start: Option<Vec<_>> = slots.iter().map(|slot| slot.witness.ones().exactly_one().ok()).collect();
         let Some(start) = start else { return Ok(BTreeSet::new()) };
 
-        // Collect the steps among named components, and the internal transitions of those components.
+        // Collect the kept steps among named components, and the kept internal transitions of those components.
         let edge =
             |party: &Party| Some((junction.slot(party.variable()?), numbering.ends[party.moves.minimum()?]));
-        let steps = self.steps().map(|parties| parties.iter().map(edge).collect::<Option<Vec<_>>>());
-        let mut steps =
-            steps.enumerate().filter_map(|(position, edges)| Some((Some(position), edges?))).collect_vec();
+        let all =
+            self.conditions.iter().flat_map(|action| action.steps.iter().map(move |step| (action, step)));
+        let mut steps = Vec::new();
+        for (position, (action, (parties, _))) in all.enumerate() {
+            if !action.is_dropped
+                && let Some(edges) = parties.iter().map(edge).collect::<Option<Vec<_>>>()
+            {
+                steps.push((Some(position), edges));
+            }
+        }
+        let is_kept = |edge: &usize| {
+            let (ty, transition) = numbering.transition(*edge);
+            !query.drops(query.fairness.of_internal(ty, transition))
+        };
         for slot in steps.iter().flat_map(|(_, edges)| edges).map(|(slot, _)| *slot).collect::<BTreeSet<_>>()
         {
             let internal = &query.actions().moves_on(&[None]) & &numbering.moves_of(slots[slot].component);
-            steps.extend(internal.ones().map(|edge| (None, vec![(slot, numbering.ends[edge])])));
+            steps.extend(
+                internal.ones().filter(is_kept).map(|edge| (None, vec![(slot, numbering.ends[edge])])),
+            );
         }
 
         // Search breadth-first, from the witness and from the markings that the parts have reached.

@@ -36,6 +36,8 @@ pub(super) struct Conditions {
     pub(super) steps: Vec<(Vec<Party>, Condition)>,
     /// The condition if none of them does, and the condition otherwise.
     pub(super) cases: [Condition; 2],
+    /// Whether the steps are dropped. They still count for the invariants.
+    pub(super) is_dropped: bool,
 }
 
 /// The statement that some components take one of `takes` infinitely often, or pass a test for `places`.
@@ -294,6 +296,7 @@ impl Deriver<'_> {
 
     pub(super) fn action(&mut self, Action { strength, members }: &Action) -> Result<Conditions, Rejection> {
         let query = self.query;
+        let is_dropped = query.drops(*strength);
         let mut steps = Vec::new();
         let mut busy = Vec::new();
         let members = members.iter().map(|member| &member.parties[..]).collect_vec();
@@ -312,7 +315,7 @@ impl Deriver<'_> {
             .filter(|parties| parties.iter().all(|party| party.is_all() || !party.moves.is_clear()))
         {
             for step in parties.iter().map(split).multi_cartesian_product() {
-                let condition = self.firing(&step)?;
+                let condition = if is_dropped { Condition::Or(Vec::new()) } else { self.firing(&step)? };
                 steps.push((step, condition));
                 hold(steps.len(), parties.len())?;
             }
@@ -333,7 +336,7 @@ impl Deriver<'_> {
             Strength::Weak if busy.is_empty() => self.disabled_at_once(&members)?,
             _ => Condition::And(members.iter().map(|parties| self.idle(parties, *strength, None)).collect()),
         };
-        Ok(Conditions { steps, cases: [idle, Condition::And(busy)] })
+        Ok(Conditions { steps, cases: [idle, Condition::And(busy)], is_dropped })
     }
 
     /// Returns the conditions for a whole instance. The witness marks each trap or siphon that the recurrent set preserves

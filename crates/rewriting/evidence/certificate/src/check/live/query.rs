@@ -3,10 +3,10 @@
 use std::cell::Cell;
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::live::action::Actions;
 use paramcheck_rewriting_rules::live::numbering::{Numbering, Set};
 use paramcheck_rewriting_rules::live::violation::{Exclusion, Violation};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::system::System;
 
 use crate::check::rejection::{Fault, Rejection, Section};
@@ -50,6 +50,11 @@ impl LivenessQuery<'_> {
 
     pub(super) fn looks_ahead(&self) -> bool {
         self.witness.is_some() && self.violation.is_exhaustive
+    }
+
+    /// Whether the violating runs, from some point on, take no step that has this strength.
+    pub(super) fn drops(&self, strength: Strength) -> bool {
+        self.violation.is_exhaustive && strength == Strength::Unfair
     }
 
     pub(super) fn is_asset(&self, feature: usize) -> bool {

@@ -55,6 +55,7 @@ pub(super) struct Reader<'a> {
     place_named: FxHashMap<String, usize>,
     /// The sets of each [`SetTable`].
     tables: [Vec<Set>; 2],
+    dropped: Set,
 }
 
 impl<'a> Reader<'a> {
@@ -72,7 +73,9 @@ impl<'a> Reader<'a> {
             Section::Main
                 .read_each("moves", &certificate.moves, |names| lookup(&move_named, moves, names))?,
         ];
-        Ok(Reader { system, certificate, names: Names::of(system), numbering, place_named, tables })
+        let dropped = lookup(&move_named, moves, &certificate.dropped)
+            .map_err(|problem| malformed("dropped", problem))?;
+        Ok(Reader { system, certificate, names: Names::of(system), numbering, place_named, tables, dropped })
     }
 
     fn entries(&self) -> impl FnMut(SetTable, &SetId) -> Result<Set, String> {
@@ -152,9 +155,16 @@ impl<'a> Reader<'a> {
     ) -> Result<LivenessQuery<'q>, Rejection> {
         let LivenessCertificate { witness, features, labels, .. } = self.certificate;
         let lemmas = self.lemmas()?;
-        // Once the goal of `possible` is unreachable, a run that is fair to every transition never reaches it.
+        // Once the goal of `possible` is unreachable, a run that is fair to every kept transition never reaches it.
         let (fairness, granted) = match (&self.certificate.fairness, claim.violation.is_exhaustive) {
-            (None, true) => (Fairness::finest(), Fairness::finest()),
+            (None, true) => {
+                let dropped = self.dropped.ones().map(|number| self.numbering.transition(number)).collect();
+                let fairness = claim.violation.exhaustive_fairness(self.system, claim.granted, &dropped);
+                (fairness.clone(), fairness)
+            }
+            (Some(_), false) if !self.dropped.is_clear() => {
+                return Err(malformed("dropped", "only a proof of `possible` may drop transitions"));
+            }
             (Some(given), false) => (self.fairness(claim.granted, given)?, claim.granted.clone()),
             _ => return Err(malformed("fairness", "it must be absent for `possible` and present otherwise")),
         };

@@ -10,16 +10,33 @@ use itertools::Itertools;
 use super::beyond::{may_fault, unsafe_operands};
 use super::steps;
 use crate::model::build::{read, values};
+use crate::model::notation::DataType;
 use crate::model::{Evaluation, Expr, OwnFault, Place, Protocol, Statement, VariableId};
 
 impl Protocol {
     /// Returns the variables that some step assigns, but that affect no guard, no runtime error and none of `conditions`.
     /// The result is empty unless one of them may exceed the bounds.
     pub fn unobserved<'e>(&'e self, conditions: impl IntoIterator<Item = &'e Expr>) -> Vec<VariableId> {
-        let Some(bodies) = &self.value_sorts.ideal else { return Vec::new() };
         if self.value_sorts.open.is_none() {
             return Vec::new();
         }
+        let unobserved = self.outside_cone(conditions);
+        if unobserved.iter().any(|id| self.may_exceed_bounds(*id)) { unobserved } else { Vec::new() }
+    }
+
+    /// Returns the *statistics*: the unbounded numbers, and arrays of them, that some step assigns, but that affect no guard,
+    /// no runtime error and no `final when`.
+    pub fn statistics(&self) -> Vec<VariableId> {
+        let mut statistics = self.outside_cone([]);
+        statistics.retain(|id| {
+            matches!(self.names.declared.get(id), Some(DataType::Scalar(ty)) if self.is_unbounded_number(ty))
+        });
+        statistics
+    }
+
+    /// Like [`Protocol::unobserved`], even if none of the variables may exceed the bounds.
+    fn outside_cone<'e>(&'e self, conditions: impl IntoIterator<Item = &'e Expr>) -> Vec<VariableId> {
+        let Some(bodies) = &self.value_sorts.ideal else { return Vec::new() };
 
         // The control states are observed, and so is everything that a guard or a condition reads.
         let observed = self.variables.indices().filter(|id| self.is_state(*id)).collect();
@@ -40,8 +57,7 @@ impl Protocol {
             }
         }
 
-        let unobserved = cone.assigned.difference(&cone.observed).copied().collect_vec();
-        if unobserved.iter().any(|id| self.may_exceed_bounds(*id)) { unobserved } else { Vec::new() }
+        cone.assigned.difference(&cone.observed).copied().collect()
     }
 
     /// Like [`Protocol::unobserved`], for a property that also observes the changes of some `variables`.

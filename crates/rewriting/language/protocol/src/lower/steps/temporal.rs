@@ -79,7 +79,7 @@ fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
                     ports.chain(action_named(protocol, &system.ports[port]).map(action)).collect()
                 }
                 Selector::Action(_, id) => vec![action(id)],
-                Selector::Any => unreachable!("a name selects a port or an action"),
+                Selector::Any | Selector::Unfair => unreachable!("a name selects a port or an action"),
             }
         }
     };
@@ -219,7 +219,10 @@ pub(crate) fn ideal_response(
 
     let name = definition.name.text.clone();
     let text = print::response(definition);
-    Ok((Response { name, text, locals, from, to, ideal: Vec::new(), is_possibility, span: None }, scope.warnings))
+    Ok((
+        Response { name, text, locals, from, to, ideal: Vec::new(), is_possibility, span: None },
+        scope.warnings,
+    ))
 }
 
 /// Rejects a side of a liveness property that joins states with `|`.

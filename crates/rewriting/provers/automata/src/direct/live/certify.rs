@@ -89,6 +89,8 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
         live: name.to_owned(),
         property: text.to_owned(),
         fairness: (!violation.is_exhaustive).then(|| items.collect()),
+        marked: false,
+        dropped: query.fairness.dropped.iter().map(|it| print::transition(system, *it)).collect(),
         lemmas: Vec::new(),
         ending: None,
         labels: setting.labels,

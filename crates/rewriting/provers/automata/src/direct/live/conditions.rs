@@ -334,7 +334,7 @@ impl Translator<'_> {
             for parties in member.parties.iter().map(labels).multi_cartesian_product() {
                 self.query.spend(parties.len() * (1 + self.exclusions.len()))?;
                 let step = Member { interaction: member.interaction, parties };
-                let firing = self.firing(&step);
+                let firing = if self.query.drops(*strength) { FALSE } else { self.firing(&step) };
                 steps.push((step, firing));
             }
         }

@@ -236,6 +236,9 @@ impl Chooser<'_> {
         let Some(start) = start else { return Ok(Vec::new()) };
 
         for (choice, conditions) in (0..).zip(&table.choices) {
+            if query.drops(conditions.action.strength) {
+                continue;
+            }
             for (step, (member, _)) in (0..).zip(&conditions.steps) {
                 let moves = member
                     .parties
@@ -250,7 +253,8 @@ impl Chooser<'_> {
         for slot in steps.iter().flat_map(|(_, moves)| moves).map(|(slot, _)| *slot).unique().collect_vec() {
             let ty = slots.get(outline.slots[slot]).component;
             let internal = query.system.types[ty].internal_transitions();
-            steps.extend(internal.map(|(id, _)| (None, vec![(slot, query.numbering.number(ty, id))])));
+            let kept = internal.filter(|(id, _)| !query.drops(query.fairness.of_internal(ty, *id)));
+            steps.extend(kept.map(|(id, _)| (None, vec![(slot, query.numbering.number(ty, id))])));
         }
 
         let mut markings = vec![start.clone()];

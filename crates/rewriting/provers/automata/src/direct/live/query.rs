@@ -1,13 +1,15 @@
 //! The input of a liveness proof, and the setting of one attempt.
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::data::live::{Labels, WitnessChoice};
-use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_rules::component::{TransitionId, TypeId};
 use paramcheck_rewriting_rules::live::action::Actions;
 use paramcheck_rewriting_rules::live::numbering::{Numbering, Set};
 use paramcheck_rewriting_rules::live::violation::{Exclusion, Violation};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::rule::{Rule, RuleId};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -71,14 +73,25 @@ pub(super) struct Setting {
 }
 
 impl<'a> Query<'a> {
-    pub(super) fn new(problem: &'a Problem<'a>) -> Self {
+    /// Only a query about an exhaustive violation may have `dropped` transitions.
+    pub(super) fn new(problem: &'a Problem<'a>, dropped: &BTreeSet<(TypeId, TransitionId)>) -> Self {
         let Problem { system, violation, effort, .. } = *problem;
-        let fairness = if violation.is_exhaustive { Fairness::finest() } else { problem.fairness.clone() };
+        let fairness = if violation.is_exhaustive {
+            violation.exhaustive_fairness(system, problem.fairness, dropped)
+        } else {
+            assert!(dropped.is_empty(), "every step may fire in a fair run");
+            problem.fairness.clone()
+        };
         Query { problem, system, fairness, numbering: Numbering::new(system), effort: effort.into() }
     }
 
     pub(super) fn actions(&self) -> Actions<'_> {
         Actions { system: self.system, numbering: &self.numbering, fairness: &self.fairness }
+    }
+
+    /// Whether the violating runs, from some point on, take no step that has this strength.
+    pub(super) fn drops(&self, strength: Strength) -> bool {
+        self.problem.violation.is_exhaustive && strength == Strength::Unfair
     }
 
     /// Counts work, in joins.

@@ -1,0 +1,254 @@
+//! The remarks on the part that `unfair` steps play in a result of `local_deadlock`. None of them changes a verdict.
+//!
+//! A violation names the steps that would have ended the wait. A proof names those that still count as a way out.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
+use paramcheck_base::limits::Stop;
+use paramcheck_interface::{Advice, Truth};
+use paramcheck_rewriting_protocol::condition::{Rewriter, StepKind};
+use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::local_deadlock::{LocalDeadlock, Watched, initial_states};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, PortTransition, Protocol, Statement};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
+use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
+use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
+use paramcheck_rewriting_unfolding::net::ComponentId;
+use rustc_hash::FxHashSet;
+
+use crate::model::words::{alternatives, listed};
+use crate::semantics::unfair::{PortUse, unfair_ports};
+
+/// The number of values in the states that the search for a way out generates.
+const MAX_VALUES: usize = 1 << 21;
+
+/// The explanation of a wait that only `unfair` steps could end.
+pub(crate) struct Rescue {
+    pub(crate) remark: String,
+    pub(crate) advice: Advice,
+}
+
+/// Returns the part of the property that is about one continuation. It may have no types.
+pub(super) fn part(local: &LocalDeadlock, continuation: Continuation) -> LocalDeadlock {
+    let types = local.types.iter().filter(|watched| watched.continuation == continuation);
+    LocalDeadlock { types: types.cloned().collect() }
+}
+
+/// Returns the steps without which `component`, or else some component, is stuck in `state`. Some such component must be stuck.
+pub(super) fn failing_continuation(
+    interpreter: &Interpreter<'_>,
+    local: &LocalDeadlock,
+    state: &State,
+    component: Option<ComponentId>,
+) -> Result<Continuation, Stop> {
+    let with_all = part(local, Continuation::Any);
+    if with_all.types.len() == local.types.len() {
+        return Ok(Continuation::Any);
+    }
+    let truth = StuckTest::new(interpreter.instance, &with_all).judge(interpreter, state, component)?;
+    Ok(if truth == Truth::Violated { Continuation::Any } else { Continuation::WithoutUnfair })
+}
+
+/// Explains why `component` is stuck in `state`, if `unfair` steps could change every stuck component.
+pub(crate) fn rescue(
+    interpreter: &Interpreter<'_>,
+    local: &LocalDeadlock,
+    state: &State,
+    component: ComponentId,
+) -> Option<Rescue> {
+    let instance = interpreter.instance;
+    if failing_continuation(interpreter, local, state, None).ok()? == Continuation::Any {
+        return None;
+    }
+
+    let obligations = instance.local_obligations(&part(local, Continuation::Any));
+    let own = obligations.into_iter().find(|obligation| obligation.component == Some(component))?;
+    let Demand::Possible(target) = own.demand else { unreachable!("each component has a target") };
+    let path = shortest_way(interpreter, state, &target).ok()??;
+
+    let unfair = path.into_iter().filter(|origin| !Continuation::WithoutUnfair.allows(instance, *origin));
+    let names = unfair.flat_map(|origin| declared_names(instance, origin)).unique().map(quoted).collect_vec();
+    let (remark, condition) = match &names[..] {
+        [] => return None,
+        [name] => (
+            format!("only an `unfair` step ({name}) could end this, and it may never fire"),
+            format!("if {name} is bound to happen, do not declare it `unfair`"),
+        ),
+        _ => (
+            format!("only `unfair` steps ({}) could end this, and they may never fire", listed(&names)),
+            format!("if {} are bound to happen, do not declare them `unfair`", listed(&names)),
+        ),
+    };
+
+    let ty = &instance.protocol.architecture.types[instance.type_of(component)].name;
+    let waiting = instance.protocol.symbol(state[instance.state_slot(component)?]);
+    let text = format!("{condition}; if {} may stay in `{waiting}` forever, add `final {waiting};`", one(ty));
+    Some(Rescue { remark, advice: Advice { text, command: Vec::new() } })
+}
+
+fn quoted(name: String) -> String {
+    format!("`{name}`")
+}
+
+/// Returns the name of a type with its indefinite article.
+fn one(name: &str) -> String {
+    let article = if name.starts_with(['A', 'E', 'I', 'O']) { "an" } else { "a" };
+    format!("{article} {name}")
+}
+
+/// Returns the names by which the model declares a step `unfair`.
+fn declared_names(instance: &Instance<'_>, origin: Origin) -> Vec<String> {
+    let protocol = instance.protocol;
+    match origin {
+        Origin::Action(id) => vec![protocol.actions[id].name.clone()],
+        Origin::Interaction(id) => {
+            let participants = instance.interactions[id].participants.iter();
+            let ports = participants.map(|it| (instance.type_of(it.component), it.port)).collect_vec();
+            unfair_ports(protocol, &ports)
+        }
+    }
+}
+
+/// Returns the steps of a shortest path from `start` that reaches `target`, including the change, if a brief search finds one.
+fn shortest_way(
+    interpreter: &Interpreter<'_>,
+    start: &State,
+    target: &Target,
+) -> Result<Option<Vec<Origin>>, Stop> {
+    let unobserved = &interpreter.instance.protocol.statistics();
+    let mut seen = FxHashSet::from_iter([interpreter.observation(start, unobserved)]);
+    let mut queue = VecDeque::from([(start.clone(), Vec::new())]);
+    let mut generated = 0;
+    while generated < MAX_VALUES
+        && let Some((state, path)) = queue.pop_front()
+    {
+        if interpreter.holds(&target.condition, &state)? == Ok(true) {
+            return Ok(Some(path));
+        }
+
+        let state = interpreter.spread(&state);
+        for step in Continuation::Any.steps(interpreter, &state)? {
+            generated += state.len();
+            let path = [&path[..], &[step.origin]].concat();
+            if target.is_changed(&state, std::slice::from_ref(&step)) {
+                return Ok(Some(path));
+            }
+            if let Ok(next) = step.target
+                && seen.insert(interpreter.observation(&next, unobserved))
+            {
+                queue.push_back((next, path));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Returns the remarks on the waits that a proof may miss, because an `unfair` step counts as their end.
+pub(super) fn limits(protocol: &Protocol, local: &LocalDeadlock) -> Vec<String> {
+    let mut remarks = Vec::new();
+    for watched in part(local, Continuation::Any).types {
+        let names = unfair_changes(protocol, &watched).into_iter().map(quoted).collect_vec();
+        if names.is_empty() {
+            continue;
+        }
+
+        let ty = &protocol.architecture.types[watched.ty].name;
+        let excuse = format!("counts as moving if an `unfair` step ({}) can change it", alternatives(&names));
+        remarks.push(match initial_states(protocol, watched.ty).len() {
+            0 => format!("{ty} has no `states`, so it {excuse}"),
+            count => format!(
+                "in {} initial state, {} {excuse}; to check a wait, give it a state of its own",
+                if count == 1 { "its" } else { "an" },
+                one(ty)
+            ),
+        });
+    }
+    remarks
+}
+
+/// Returns the names of the `unfair` steps that may change a component that has no states, or is in an initial state that is
+/// not final.
+fn unfair_changes(protocol: &Protocol, watched: &Watched) -> Vec<String> {
+    let declared = &protocol.architecture.types[watched.ty].states;
+    let mut starts = vec![None];
+    if let Some(states) = &protocol.states[watched.ty] {
+        let initial = initial_states(protocol, watched.ty);
+        let waiting =
+            states.values.enumerate().filter(|(id, it)| initial.contains(it) && !declared[*id].is_final);
+        starts = waiting.map(Some).collect();
+    }
+
+    let mut names = Vec::new();
+    for (id, action) in protocol.actions.enumerate() {
+        if Continuation::WithoutUnfair.allows_action(protocol, id) {
+            continue;
+        }
+        let Ok(step) = StepKind::of_action(protocol, id) else { continue };
+        let rewriter = &mut Rewriter::avoiding(protocol, std::slice::from_ref(&watched.component));
+        let changes = step.can_change(rewriter, watched, &watched.component);
+        if starts
+            .iter()
+            .any(|start| may_be(true, &changes, protocol, watched, start.map(|(_, value)| *value)))
+        {
+            names.push(action.name.clone());
+        }
+    }
+
+    let mut ports = BTreeSet::new();
+    for transition in protocol.port_transitions.iter().filter(|it| it.arrow.owner == watched.ty) {
+        let is_ready =
+            starts.iter().any(|start| start.is_none_or(|(id, _)| transition.arrow.from.contains(&id)));
+        if is_ready && may_change(protocol, watched, transition) {
+            ports.extend(PortUse::new(protocol, watched.ty, transition.port).unfair);
+        }
+    }
+    names.into_iter().chain(ports).unique().collect()
+}
+
+/// Whether a transition on a port may change its component.
+fn may_change(protocol: &Protocol, watched: &Watched, transition: &PortTransition) -> bool {
+    let arrow = &transition.arrow;
+    let mut is_changed = arrow.to.is_some_and(|to| arrow.from != [to]);
+    Statement::visit(&transition.body.block, &mut |statement| {
+        if let Statement::Assign { place, .. } = statement {
+            is_changed |= watched.variables.contains(&place.variable) && !protocol.is_state(place.variable);
+        }
+    });
+    is_changed
+}
+
+/// Whether `condition` may have the `wanted` value if the component's `state` has this value, if any is given.
+fn may_be(
+    wanted: bool,
+    condition: &Expr,
+    protocol: &Protocol,
+    watched: &Watched,
+    state: Option<i64>,
+) -> bool {
+    let value = |expression: &Expr| match &expression.kind {
+        ExprKind::Constant(value) => Some(*value),
+        ExprKind::Read(place) if protocol.is_state(place.variable) => {
+            state.filter(|_| watched.is_own(protocol, place, watched.component.id))
+        }
+        _ => None,
+    };
+    let part_may_be = |part| may_be(wanted, part, protocol, watched, state);
+
+    match &condition.kind {
+        ExprKind::Constant(value) => (*value != 0) == wanted,
+        ExprKind::Not(inner) => may_be(!wanted, inner, protocol, watched, state),
+        ExprKind::And(parts) | ExprKind::Or(parts) => {
+            let needs_all = wanted == matches!(condition.kind, ExprKind::And(_));
+            if needs_all { parts.iter().all(part_may_be) } else { parts.iter().any(part_may_be) }
+        }
+        ExprKind::Quantified(_, _, body) => part_may_be(body),
+        ExprKind::Compare(comparison @ (Comparison::Equal | Comparison::NotEqual), sides)
+            if let (Some(left), Some(right)) = (value(&sides[0]), value(&sides[1])) =>
+        {
+            ((left == right) == (*comparison == Comparison::Equal)) == wanted
+        }
+        _ => true,
+    }
+}
