@@ -12,7 +12,7 @@ use crate::tuning::rounds::ROUNDS;
 use crate::views::Problem;
 use crate::work::with_part;
 use Properties::{All, Liveness, Safety};
-use Start::{Each, Joint, Shared};
+use Start::{Continued, Each, Joint, Shared};
 
 pub mod clauses;
 mod clocks;
@@ -42,8 +42,8 @@ pub(crate) const TABLE: [Row; 18] = [
     Row { name: "equations",      share: None,     role: Prover,     properties: All,      start: Joint(equations::start) },
     Row { name: "relaxed",        share: None,     role: Prover,     properties: All,      start: Joint(relaxed::start) },
     Row { name: "lemmas",         share: None,     role: Prover,     properties: All,      start: Joint(lemmas::unselected) },
-    Row { name: "z3",             share: None,     role: Solver,     properties: All,      start: Joint(z3::as_written) },
-    Row { name: "z3",             share: Some(20), role: Solver,     properties: All,      start: Joint(z3::inferring) },
+    Row { name: "z3",             share: None,     role: Solver,     properties: All,      start: Joint(z3::start) },
+    Row { name: "z3",             share: Some(20), role: Solver,     properties: All,      start: Continued },
     Row { name: "lemmas",         share: None,     role: LastResort, properties: All,      start: Joint(lemmas::uncertified) },
     Row { name: "swarm",          share: Some(3),  role: Search,     properties: All,      start: Shared(swarm::runs) },
     Row { name: "swarm",          share: Some(5),  role: Search,     properties: All,      start: Joint(swarm::searches) },
@@ -90,6 +90,8 @@ pub(crate) struct Turn<'a> {
     pub(crate) round: usize,
     /// Whether the method is left to its own limits.
     pub(crate) is_unlimited: bool,
+    /// Whether this is the [second](Start::Continued) of its turns in the round.
+    pub(crate) is_continued: bool,
 }
 
 impl Turn<'_> {
@@ -142,6 +144,8 @@ pub(crate) enum Start {
     Joint(for<'p, 's> fn(&'p Problem<'s>) -> JointMethod<'p, 's>),
     /// The properties have one state, and all take their turns together, with one share.
     Shared(for<'p, 's> fn(&'p Problem<'s>) -> JointMethod<'p, 's>),
+    /// The joint method of the row before gets a second turn, with its state and a further share.
+    Continued,
 }
 
 impl Row {

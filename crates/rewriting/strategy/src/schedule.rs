@@ -94,7 +94,9 @@ pub fn solve<'s>(
             slot.takers = Takers::AllBut(selected);
         }
 
-        problem.round.set(slot.round);
+        for task in &mut scheduler.tasks {
+            task.round = slot.round;
+        }
         budget
             .progress
             .during_turn(TABLE[slot.row].name, slot.round, || scheduler.take(slot, budget, announce))?;
@@ -111,9 +113,7 @@ pub fn solve<'s>(
             }
         }
 
-        for id in problem.requested.take() {
-            scheduler.add(id);
-        }
+        scheduler.add_requested();
     }
 
     // A limit must not lose a proof.
@@ -150,7 +150,7 @@ fn search_for_start(problem: &Problem<'_>, budget: &Budget) -> Result<(), Invali
             searched.map(|()| turn.budget.work.left())
         });
         spent += cost.work;
-        problem.has_searched_all.set(queries[0].is_open() && problem.is_exhaustible());
+        problem.seen.borrow_mut().starts.are_all_searched = queries[0].is_open() && problem.is_exhaustible();
 
         // Only more work can get the search further.
         let has_work_left = searched? > 0;
@@ -377,7 +377,7 @@ impl<'p, 's> Scheduler<'p, 's> {
 
         let groups = self.groups(slot);
         for (done, due) in groups.iter().enumerate() {
-            let state = &mut self.states[slot.row];
+            let state = &self.states[slot.row];
             let spent = match row.role {
                 Role::Solver => state.total,
                 _ => due.iter().filter_map(|position| state.spent.get(position)).copied().fold(0, u64::max),
@@ -393,23 +393,38 @@ impl<'p, 's> Scheduler<'p, 's> {
 
             let mut names = due.iter().map(|position| &self.tasks[*position].property.name);
             debug!("{}: round {} allows {allowance:?} for {}", row.name, slot.round, names.join(", "));
-            let (attempts, cost) = run(slot, allowance, budget, |turn| match row.start {
-                Start::Joint(start) | Start::Shared(start) => {
-                    let method = state.joint.get_or_insert_with(|| start(self.problem));
-                    method(&mut self.tasks, due, turn).unwrap_or_else(|ending| vec![Err(ending); due.len()])
-                }
-                Start::Each(start) => {
-                    let method = state.each.entry(due[0]).or_insert_with(|| start(self.problem));
-                    vec![method(&mut self.tasks[due[0]], turn)]
-                }
-            });
-            state.total += cost.work;
+            let (attempts, cost) = run(slot, allowance, budget, |turn| self.call(slot.row, due, turn));
+            self.states[slot.row].total += cost.work;
 
             for (&position, attempt) in due.iter().zip_eq(attempts) {
                 self.record(slot.row, position, attempt, cost, announce)?;
             }
         }
         Ok(())
+    }
+
+    /// Calls the method in `row`, and starts it first if necessary. Returns a result for each task that is `due`.
+    fn call(&mut self, row: usize, due: &[usize], turn: &Turn<'_>) -> Vec<Attempt> {
+        let state = &mut self.states[row];
+        match TABLE[row].start {
+            Start::Continued => self.call(row - 1, due, turn),
+            Start::Joint(start) | Start::Shared(start) => {
+                let method = state.joint.get_or_insert_with(|| start(self.problem));
+                method(&mut self.tasks, due, turn).unwrap_or_else(|ending| vec![Err(ending); due.len()])
+            }
+            Start::Each(start) => {
+                let method = state.each.entry(due[0]).or_insert_with(|| start(self.problem));
+                vec![method(&mut self.tasks[due[0]], turn)]
+            }
+        }
+    }
+
+    /// Adds a task for each lemma that a method has asked for.
+    pub(crate) fn add_requested(&mut self) {
+        let requested = self.tasks.iter_mut().flat_map(|task| std::mem::take(&mut task.requested_lemmas));
+        for id in requested.collect::<BTreeSet<_>>() {
+            self.add(id);
+        }
     }
 
     /// Returns the positions of the tasks that are due in `slot`, in groups that take their turn together.
@@ -432,7 +447,9 @@ impl<'p, 's> Scheduler<'p, 's> {
                 continue;
             }
             match (row.start, task.goal) {
-                (Start::Joint(_), Goal::Safety(_)) | (Start::Shared(_), _) => together.push(position),
+                (Start::Joint(_) | Start::Continued, Goal::Safety(_)) | (Start::Shared(_), _) => {
+                    together.push(position)
+                }
                 _ => alone.push(position),
             }
         }
@@ -512,8 +529,9 @@ fn run<T>(
     let begin = Instant::now();
     budget.bounded(units, |budget| {
         let granted = budget.work.left();
-        let result =
-            method(&Turn { budget, round: slot.round, is_unlimited: allowance == Allowance::Unlimited });
+        let is_unlimited = allowance == Allowance::Unlimited;
+        let is_continued = matches!(TABLE[slot.row].start, Start::Continued);
+        let result = method(&Turn { budget, round: slot.round, is_unlimited, is_continued });
         (result, Cost { work: granted - budget.work.left(), time: begin.elapsed() })
     })
 }

@@ -57,6 +57,11 @@ impl<'a> Subject<'a> {
         &self.protocol.architecture
     }
 
+    /// Returns the property with this name. A built-in lemma is none.
+    pub(crate) fn find(self, name: &str) -> Option<PropertyId> {
+        self.properties.iter().position(|property| property.name == name).map(PropertyId::new)
+    }
+
     /// Returns a safety property as an error condition of the trivial expansion, if there is one that can express it.
     pub fn net_error(self, property: &Property, violation: &Violation) -> Option<NamedError> {
         self.trivial?.error(&property.name, violation.goal())

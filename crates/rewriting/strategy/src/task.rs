@@ -1,6 +1,6 @@
 //! The progress on one property for all sizes: its proof or counterexample, or what the methods have found instead.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
@@ -76,6 +76,10 @@ pub struct Task<'a> {
     pub violating_numbers: BTreeMap<i64, i64>,
     /// The formulas that MONA has decided.
     pub queries: Vec<QueryRecord>,
+    /// The safety properties that a method needs as lemmas. The loop gives each a task, unless it has one.
+    pub(crate) requested_lemmas: BTreeSet<PropertyId>,
+    /// The round that [`solve`](crate::schedule::solve) has reached, from 0.
+    pub round: usize,
     /// The turns so far.
     pub log: Vec<Record>,
 }
@@ -380,6 +384,8 @@ impl<'a> Task<'a> {
             refuted_levels: BTreeMap::new(),
             violating_numbers: BTreeMap::new(),
             queries: Vec::new(),
+            requested_lemmas: BTreeSet::new(),
+            round: 0,
             log: Vec::new(),
         }
     }

@@ -19,7 +19,7 @@ mod lemmas;
 mod reduced;
 mod relaxed;
 mod search;
-pub(crate) mod solved;
+mod solved;
 pub mod system;
 pub mod theory;
 
@@ -31,8 +31,8 @@ pub(crate) use relaxed::RelaxedView;
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
-use std::cell::{Cell, OnceCell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -107,7 +107,8 @@ struct Views<'s> {
     system: Lazy<SystemView<'s>>,
 }
 
-/// A model whose properties are to be decided for all sizes.
+/// A model whose properties are to be decided for all sizes, with its views and the facts that have been established about
+/// it. The working state of a method belongs to that method, and the progress on a property to its task.
 pub struct Problem<'s> {
     /// The model.
     pub subject: Subject<'s>,
@@ -133,18 +134,11 @@ pub struct Problem<'s> {
     pub(crate) solved: RefCell<Solved>,
     arithmetic: OnceCell<Arithmetic>,
     sizes: OnceCell<RangeInclusive<usize>>,
-    has_sought_start: Cell<bool>,
-    /// Whether the search for an initial state has covered all instances of a finite family.
-    pub has_searched_all: Cell<bool>,
     /// The lemmas that have been proved so far.
     established: RefCell<BTreeMap<PropertyId, guides::Established>>,
-    /// The safety properties that a method needs as lemmas. The loop gives each a task, unless it has one.
-    pub(crate) requested: RefCell<BTreeSet<PropertyId>>,
     failures: RefCell<failing::Failures>,
     /// Whether the user sees interim results. The methods then do extra work for them, which changes no verdict.
     pub is_watched: bool,
-    /// The round that [`solve`](crate::schedule::solve) has reached, from 0.
-    pub round: Cell<usize>,
 }
 
 impl<'s> Problem<'s> {
@@ -170,13 +164,9 @@ impl<'s> Problem<'s> {
             solved: RefCell::default(),
             arithmetic: OnceCell::new(),
             sizes: OnceCell::new(),
-            has_sought_start: Cell::new(false),
-            has_searched_all: Cell::new(false),
             established: RefCell::default(),
-            requested: RefCell::default(),
             failures: RefCell::default(),
             is_watched: false,
-            round: Cell::new(0),
         }
     }
 

@@ -109,8 +109,8 @@ impl Engine for AllSizes<'_> {
                 timing: Timing::Later,
             });
         }
-        let is_covered =
-            problem.has_searched_all.get() || tasks.iter().any(|task| exhaustive(task).is_some());
+        let is_covered = problem.seen.borrow().starts.are_all_searched
+            || tasks.iter().any(|task| exhaustive(task).is_some());
         if problem.lacks_start() && is_covered {
             return Err(
                 model.no_initial_state(&crate::model::sizes::of_range(&model.core.system, &problem.sizes()))

@@ -37,6 +37,10 @@ pub struct Starts {
     /// The free parameters that had only a few of their values in some searched instance. Such an instance does not
     /// count as vacuous, since other values may have an initial state.
     pub pinned: BTreeSet<VariableId>,
+    /// Whether the search for an initial state has covered all instances of a finite family.
+    pub are_all_searched: bool,
+    /// Whether [`Starts::find`] has had its chance.
+    pub(crate) is_sought: bool,
     /// The first initial state.
     start: Option<Start>,
 }

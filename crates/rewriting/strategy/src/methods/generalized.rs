@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use paramcheck_base::graph::reachable;
-use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::generalization::RANGES;
@@ -57,8 +56,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
 
 /// Returns the property of a generalized model with this name.
 fn find(view: &GeneralizedView<'_>, name: &str) -> PropertyId {
-    let position = view.problem.subject.properties.iter().position(|property| property.name == name);
-    PropertyId::new(position.expect("the generalized model has all obligations"))
+    view.problem.subject.find(name).expect("the generalized model has all obligations")
 }
 
 /// Returns the property of a generalized model that stands for a task.
@@ -98,9 +96,7 @@ impl<'p, 's> GeneralizedRun<'p, 's> {
 
             // A runtime error in `init` may need other values of the parameters.
             self.scheduler.advance(&METHODS, round, turn.budget).map_err(|_| Ending::Postponed)?;
-            for id in self.view.problem.requested.take() {
-                self.scheduler.add(id);
-            }
+            self.scheduler.add_requested();
         }
 
         // A number that leaves a range whose end has become a parameter says nothing about the model's own range.

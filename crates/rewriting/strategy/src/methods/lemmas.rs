@@ -26,10 +26,8 @@ pub(super) fn unselected<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's
         };
         let lacks_proof =
             |id: &_| tasks.iter().all(|task| task.id != *id) && problem.proved_lemma(*id).is_none();
-        let is_awaited = invariants.iter().any(|id| {
-            lacks_proof(id)
-                && problem.solved.borrow().has_failed_on(&problem.subject.properties[id.index()].name)
-        });
+        let is_awaited =
+            invariants.iter().any(|id| lacks_proof(id) && problem.solved.borrow().has_failed_on(*id));
         let round = match turn.round {
             round if is_stuck || is_awaited => round,
             round if is_safety && round >= LEMMAS_ROUND => round - LEMMAS_LAG,
@@ -61,9 +59,8 @@ pub(super) fn uncertified<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, '
         let mut names = Vec::new();
         let mut errors = Vec::new();
         for (id, error) in problem.subject.invariants() {
-            let name = &problem.subject.properties[id.index()].name;
-            if problem.solved.borrow().has_proved(name) {
-                names.push(name.clone());
+            if problem.solved.borrow().has_proved(id) {
+                names.push(problem.subject.properties[id.index()].name.clone());
                 errors.push(error.clone());
             }
         }

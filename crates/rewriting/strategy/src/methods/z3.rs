@@ -15,67 +15,38 @@ use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_lemmas::inference::Inference;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 
-use self::worker::{Class, Worker};
+use self::worker::{Class, Request, Worker};
 use super::{JointMethod, Turn};
 use crate::task::{Attempt, Ending, Obstacle, SmtGap, Task, require};
 use crate::tuning::rounds::SMT_ROUND;
 use crate::views::Problem;
 use crate::views::arithmetic::computes;
-use crate::views::solved::Request;
 
-/// Checks the properties as they are written, given the place invariants. It runs again only if a further invariant has been
-/// proved or refuted.
-pub(super) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    Box::new(move |tasks, due, turn| {
-        take_turn(problem, tasks, due, turn, |worker, class| {
-            let request = worker.request(class);
-            if request.wanted.is_empty() || problem.solved.borrow().checked.contains(&request) {
-                return Ok(());
-            }
-
-            worker.prove_place_invariants()?;
-            worker.check(&request)?;
-            let repetition = worker.request(class);
-            problem.solved.borrow_mut().checked.insert(repetition);
-            Ok(())
-        })
-    })
+/// Starts the method. Its first turn of a round checks the properties as they are written, and its second infers lemmas.
+pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+    let mut solver = Solver {
+        problem,
+        has_tried_places: false,
+        checked: BTreeSet::new(),
+        paused: None,
+        finished: BTreeSet::new(),
+        failure: None,
+    };
+    Box::new(move |tasks, due, turn| solver.take_turn(tasks, due, turn))
 }
 
-/// Infers lemmas for the properties that are not inductive, and proves them together. It can pause after each lemma.
-pub(super) fn inferring<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let mut paused: Option<Search<'s>> = None;
-    let mut finished = BTreeSet::new();
-
-    Box::new(move |tasks, due, turn| {
-        require(problem.arithmetic().is_numeric)?;
-
-        // Before that, the other provers may still prove an invariant that computes nothing.
-        let serves_all = due.iter().any(|position| tasks[*position].is_last_resort_due(turn.round));
-        take_turn(problem, tasks, due, turn, |worker, class| {
-            let purpose_of = |worker: &Worker<'_, 's>| {
-                let request = worker.request(class);
-                let mut served = worker.stated(&request);
-                served.retain(|property| request.wants(property) && (serves_all || computes(property.goal)));
-                Purpose { served: served.iter().map(|property| property.name.to_owned()).collect(), request }
-            };
-            let purpose = purpose_of(worker);
-            if purpose.served.is_empty() || finished.contains(&purpose) {
-                return Ok(());
-            }
-
-            let search = paused.get_or_insert_with(|| Search::new(problem, purpose.clone()));
-            if search.purpose != purpose {
-                search.inference.restart();
-                search.purpose = purpose;
-            }
-            worker.infer(&mut search.inference, &search.purpose.request, &search.purpose.served)?;
-
-            paused = None;
-            finished.insert(purpose_of(worker));
-            Ok(())
-        })
-    })
+/// The state of the method between its turns.
+struct Solver<'p, 's> {
+    problem: &'p Problem<'s>,
+    /// Whether Z3 has been asked to prove the place invariants.
+    has_tried_places: bool,
+    /// The requests that a check as written would only repeat.
+    checked: BTreeSet<Request>,
+    paused: Option<Search<'s>>,
+    /// The searches for lemmas that have ended.
+    finished: BTreeSet<Purpose>,
+    /// The end of the turn in which the program was missing or has failed. It is not started again.
+    failure: Option<Ending>,
 }
 
 /// The task of one search for lemmas.
@@ -104,44 +75,103 @@ impl<'s> Search<'s> {
     }
 }
 
-/// Lets `work` run on the invariants, and then on the deadlocks, which need them. Returns the results of the `due` tasks.
-fn take_turn<'s>(
-    problem: &Problem<'s>,
-    tasks: &mut [Task<'s>],
-    due: &[usize],
-    turn: &Turn<'_>,
-    mut work: impl FnMut(&mut Worker<'_, 's>, Class) -> Result<(), Ending>,
-) -> Result<Vec<Attempt>, Ending> {
-    require(problem.tuning.is_unrestricted() && !problem.subject.protocol.numbers.are_approximated())?;
-    let ready =
-        due.iter().copied().filter(|position| is_ready(problem, &tasks[*position], turn)).collect_vec();
+impl<'s> Solver<'_, 's> {
+    /// Works on the invariants, and then on the deadlocks, which need them. Returns the results of the `due` tasks.
+    fn take_turn(
+        &mut self,
+        tasks: &mut [Task<'s>],
+        due: &[usize],
+        turn: &Turn<'_>,
+    ) -> Result<Vec<Attempt>, Ending> {
+        let problem = self.problem;
+        require(!turn.is_continued || problem.arithmetic().is_numeric)?;
+        require(problem.tuning.is_unrestricted() && !problem.subject.protocol.numbers.are_approximated())?;
+        let ready =
+            due.iter().copied().filter(|position| is_ready(problem, &tasks[*position], turn)).collect_vec();
 
-    let mut worker = Worker::new(problem, tasks, &ready, turn.budget);
-    let mut ended = problem.solved.borrow().failure.clone().map_or(Ok(()), Err);
-    for class in [Class::Invariants, Class::Deadlocks] {
-        if ended.is_ok() && worker.has_open_task() {
-            ended = work(&mut worker, class);
+        // Before that, the other provers may still prove an invariant that computes nothing.
+        let serves_all = due.iter().any(|position| tasks[*position].is_last_resort_due(turn.round));
+
+        let mut worker = Worker::new(problem, tasks, &ready, turn.budget);
+        let mut ended = self.failure.clone().map_or(Ok(()), Err);
+        for class in [Class::Invariants, Class::Deadlocks] {
+            if ended.is_err() || !worker.has_open_task() {
+                break;
+            }
+            ended = if turn.is_continued {
+                self.infer(&mut worker, class, serves_all)
+            } else {
+                self.check_as_written(&mut worker, class)
+            };
         }
-    }
-    drop(worker);
+        drop(worker);
 
-    if let Err(Ending::Declined(Some(Obstacle::Smt(SmtGap::NotInstalled | SmtGap::Failed(_))))) = ended {
-        problem.solved.borrow_mut().failure = ended.clone().err();
+        if let Err(Ending::Declined(Some(Obstacle::Smt(SmtGap::NotInstalled | SmtGap::Failed(_))))) = ended {
+            self.failure = ended.clone().err();
 
-        // The proof of any other property may need the invariants that Z3 would have proved.
-        for task in tasks.iter_mut() {
-            task.lacks_solver = !matches!(task.goal, Goal::Temporal(Temporal::Ltl(_)));
+            // The proof of any other property may need the invariants that Z3 would have proved.
+            for task in tasks.iter_mut() {
+                task.lacks_solver = !matches!(task.goal, Goal::Temporal(Temporal::Ltl(_)));
+            }
         }
+
+        let mut attempts = Vec::new();
+        for position in due {
+            attempts.push(match ready.contains(position) {
+                true => conclude(problem, &mut tasks[*position], &ended),
+                false => Err(Ending::Postponed),
+            });
+        }
+        Ok(attempts)
     }
 
-    let mut attempts = Vec::new();
-    for position in due {
-        attempts.push(match ready.contains(position) {
-            true => conclude(problem, &mut tasks[*position], &ended),
-            false => Err(Ending::Postponed),
-        });
+    /// Checks the properties as they are written, given the place invariants. It does so again only if a further invariant has
+    /// been proved or refuted.
+    fn check_as_written(&mut self, worker: &mut Worker<'_, 's>, class: Class) -> Result<(), Ending> {
+        let request = worker.request(class);
+        if request.wanted.is_empty() || self.checked.contains(&request) {
+            return Ok(());
+        }
+
+        if !self.has_tried_places {
+            worker.prove_place_invariants()?;
+            self.has_tried_places = true;
+        }
+        worker.check(&request)?;
+        self.checked.insert(worker.request(class));
+        Ok(())
     }
-    Ok(attempts)
+
+    /// Infers lemmas for the properties that are not inductive, and proves them together. It can pause after each lemma. Unless
+    /// it `serves_all`, it serves only the properties that compute.
+    fn infer(&mut self, worker: &mut Worker<'_, 's>, class: Class, serves_all: bool) -> Result<(), Ending> {
+        let purpose_of = |worker: &Worker<'_, 's>| {
+            let request = worker.request(class);
+            let mut served = worker.stated(&request);
+            served.retain(|property| request.wants(property) && (serves_all || computes(property.goal)));
+            Purpose { served: served.iter().map(|property| property.name.to_owned()).collect(), request }
+        };
+        let purpose = purpose_of(worker);
+        if purpose.served.is_empty() || self.finished.contains(&purpose) {
+            return Ok(());
+        }
+
+        let search = self.paused.get_or_insert_with(|| Search::new(self.problem, purpose.clone()));
+        if search.purpose != purpose {
+            search.inference.restart();
+            search.purpose = purpose;
+        }
+        worker.infer(
+            &mut search.inference,
+            &search.purpose.request,
+            &search.purpose.served,
+            &self.checked,
+        )?;
+
+        self.paused = None;
+        self.finished.insert(purpose_of(worker));
+        Ok(())
+    }
 }
 
 /// Whether Z3 should work on a task in this turn.
@@ -172,7 +202,7 @@ fn is_beyond_induction(obstacle: &Obstacle) -> bool {
 
 /// Returns the result for a task of a turn that has `ended` in this way.
 fn conclude(problem: &Problem<'_>, task: &mut Task<'_>, ended: &Result<(), Ending>) -> Attempt {
-    match problem.solved.borrow().results.get(&task.property.name) {
+    match problem.solved.borrow().results.get(&task.id) {
         Some(Ok(proof)) => return Ok(proof.clone().into()),
         Some(Err(gap)) => {
             if let SmtGap::Open(_, open) = gap {

@@ -9,12 +9,12 @@ use paramcheck_rewriting_protocol::property::{Goal, Violation};
 
 use super::Problem;
 
-/// The record of a [`Problem`]. Properties and steps are given by their names.
+/// The record of a [`Problem`]. Steps are given by their names.
 #[derive(Default)]
 pub(super) struct Failures {
-    steps: BTreeMap<String, BTreeSet<String>>,
+    steps: BTreeMap<PropertyId, BTreeSet<String>>,
     /// The properties that have been proved or refuted. Their steps no longer matter.
-    decided: BTreeSet<String>,
+    decided: BTreeSet<PropertyId>,
 }
 
 /// An open invariant with steps that do not preserve it, or `fault` with steps that may have a runtime error.
@@ -32,24 +32,28 @@ impl Problem<'_> {
     /// The reference semantics must have confirmed a counterexample to induction whose state satisfies all invariants that
     /// are not known to be violated.
     pub(crate) fn note_not_preserved(&self, invariant: &str, step: &str) {
-        let steps = &mut self.failures.borrow_mut().steps;
-        steps.entry(invariant.to_owned()).or_default().insert(step.to_owned());
+        if let Some(id) = self.subject.find(invariant) {
+            self.failures.borrow_mut().steps.entry(id).or_default().insert(step.to_owned());
+        }
     }
 
     /// Records that a property has been proved or refuted, even if it has no task. Its steps are then no longer listed.
     pub(crate) fn note_decided(&self, property: &str) {
-        self.failures.borrow_mut().decided.insert(property.to_owned());
+        self.failures.borrow_mut().decided.extend(self.subject.find(property));
     }
 
     /// Adds the record of a problem with the same properties and steps, such as the one without counters.
     pub(crate) fn copy_failures(&self, other: &Problem<'_>) {
         let found = other.failures.borrow();
-        for (invariant, steps) in &found.steps {
+        let name = |id: &PropertyId| &other.subject.properties[id.index()].name;
+        for (id, steps) in &found.steps {
             for step in steps {
-                self.note_not_preserved(invariant, step);
+                self.note_not_preserved(name(id), step);
             }
         }
-        self.failures.borrow_mut().decided.extend(found.decided.iter().cloned());
+        for id in &found.decided {
+            self.note_decided(name(id));
+        }
     }
 
     /// Returns the failing steps for the result of the property `id`, in source order.
@@ -58,8 +62,7 @@ impl Problem<'_> {
     /// the other invariants, so that no line is repeated. If there is none, `fault` gets them.
     pub fn failing_steps(&self, id: PropertyId, selected: &[PropertyId]) -> Vec<FailingSteps> {
         let failures = self.failures.borrow();
-        let name = |id: PropertyId| &self.subject.properties[id.index()].name;
-        let is_open = |id: PropertyId| !failures.decided.contains(name(id));
+        let is_open = |id: PropertyId| !failures.decided.contains(&id);
         let is_condition =
             |id: PropertyId| matches!(self.subject.goals[id.index()], Goal::Safety(Violation::Condition(_)));
         let first = selected.iter().copied().find(|id| is_condition(*id) && is_open(*id));
@@ -74,7 +77,7 @@ impl Problem<'_> {
             let is_adopted = is_adopting && is_condition(other) && !selected.contains(&other);
             if (other == id || is_adopted)
                 && is_open(other)
-                && let Some(steps) = failures.steps.get(name(other))
+                && let Some(steps) = failures.steps.get(&other)
             {
                 let steps = steps.iter().cloned().sorted_by_key(position).collect();
                 listed.push(FailingSteps { id: other, steps });

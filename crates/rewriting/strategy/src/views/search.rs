@@ -286,7 +286,7 @@ impl<'s> Problem<'s> {
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
     /// the runtime errors in `init`.
     pub(crate) fn survey(&self, budget: &Budget) -> Result<(), Invalid> {
-        if !self.has_sought_start.get() && self.subject.trivial.is_none() {
+        if !self.seen.borrow().starts.is_sought && self.subject.trivial.is_none() {
             let never = Goal::Safety(Violation::Condition(truth(false)));
             let instances =
                 Enumeration::new(self.subject.architecture(), self.sizes(), self.subject.signature([]));
@@ -323,18 +323,19 @@ impl<'s> Problem<'s> {
     /// Asks the SAT solver for an initial state, unless one is known. Only the first call has an effect.
     pub(crate) fn seek_start(&self, budget: &Budget) {
         let starts = &mut self.seen.borrow_mut().starts;
-        if !self.has_sought_start.replace(true) && !starts.has_start(self.subject.protocol) {
+        if !std::mem::replace(&mut starts.is_sought, true) && !starts.has_start(self.subject.protocol) {
             starts.find(self.subject, self.sizes(), budget);
         }
     }
 
     /// Whether the search for an initial state has succeeded.
     pub(crate) fn has_found_start(&self) -> bool {
-        self.has_sought_start.get() && !self.lacks_start()
+        self.seen.borrow().starts.is_sought && !self.lacks_start()
     }
 
     /// Whether the search for an initial state has failed, so that a proof does not count yet.
     pub fn lacks_start(&self) -> bool {
-        self.has_sought_start.get() && !self.seen.borrow().starts.has_start(self.subject.protocol)
+        let starts = &self.seen.borrow().starts;
+        starts.is_sought && !starts.has_start(self.subject.protocol)
     }
 }

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_lemmas::inference::{Cap, Lemma};
-use paramcheck_rewriting_smt::Property;
 
 use super::Problem;
-use crate::task::{Ending, Proof, SmtGap};
+use crate::task::{Proof, SmtGap};
 
 /// The first major version of Z3 that counts as current.
 const CURRENT_MAJOR_VERSION: u32 = 5;
@@ -15,43 +15,22 @@ const CURRENT_MAJOR_VERSION: u32 = 5;
 #[derive(Default)]
 pub(crate) struct Solved {
     /// The latest result for each property, whether or not it is selected.
-    pub(crate) results: BTreeMap<String, Result<Proof, SmtGap>>,
+    pub(crate) results: BTreeMap<PropertyId, Result<Proof, SmtGap>>,
     /// The inferred lemmas that have been proved.
     pub(crate) lemmas: Vec<Lemma>,
-    /// Whether Z3 has been asked to prove the place invariants.
-    pub(crate) has_tried_places: bool,
     /// The caps that the inference has reached.
     pub(crate) caps: BTreeSet<Cap>,
-    /// The requests that a check as written would only repeat.
-    pub(crate) checked: BTreeSet<Request>,
-    /// The end of the turn in which the program was missing or has failed. It is not started again.
-    pub(crate) failure: Option<Ending>,
     /// The version of the program, once it has replied.
     pub(crate) version: Option<String>,
 }
 
-/// The task of one run of Z3.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Request {
-    /// The names of the properties to prove.
-    pub(crate) wanted: Vec<String>,
-    /// The number of invariants that are proved already.
-    pub(crate) premises: usize,
-}
-
-impl Request {
-    pub(crate) fn wants(&self, property: &Property<'_>) -> bool {
-        self.wanted.iter().any(|name| name == property.name)
-    }
-}
-
 impl Solved {
-    pub(crate) fn has_proved(&self, name: &str) -> bool {
-        matches!(self.results.get(name), Some(Ok(_)))
+    pub(crate) fn has_proved(&self, id: PropertyId) -> bool {
+        matches!(self.results.get(&id), Some(Ok(_)))
     }
 
-    pub(crate) fn has_failed_on(&self, name: &str) -> bool {
-        matches!(self.results.get(name), Some(Err(SmtGap::Open(..))))
+    pub(crate) fn has_failed_on(&self, id: PropertyId) -> bool {
+        matches!(self.results.get(&id), Some(Err(SmtGap::Open(..))))
     }
 }
 

@@ -79,7 +79,7 @@ impl<'a> Interim<'a> {
         let failing = problem.failing_steps(task.id, self.selected);
 
         let shown = self.shown.entry(task.id).or_default();
-        let stage = stage(problem, task);
+        let stage = stage(task);
         let is_early = matches!(finding, Some(Finding::Ranking(_))) && stage <= shown.stage;
         if is_early || failing == shown.failing && finding == shown.finding {
             return None;
@@ -102,8 +102,8 @@ impl<'a> Interim<'a> {
 }
 
 /// Returns a number that grows whenever the gap in a ranking is worth another description.
-fn stage(problem: &Problem<'_>, task: &Task<'_>) -> usize {
-    let reached = RANKING_ROUNDS.iter().filter(|round| **round <= problem.round.get()).count();
+fn stage(task: &Task<'_>) -> usize {
+    let reached = RANKING_ROUNDS.iter().filter(|round| **round <= task.round).count();
     let have_provers_ended = reached > 0 && !task.is_cut_short;
     if have_provers_ended { RANKING_ROUNDS.len() + 1 } else { reached }
 }

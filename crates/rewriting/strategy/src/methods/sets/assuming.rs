@@ -99,7 +99,12 @@ impl Assuming {
     }
 
     /// Assumes the first useful property that is proved and has an expansion. Otherwise, asks for proofs of the others.
-    fn assume_next(&mut self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> Result<(), Ending> {
+    fn assume_next(
+        &mut self,
+        problem: &Problem<'_>,
+        task: &mut Task<'_>,
+        budget: &Budget,
+    ) -> Result<(), Ending> {
         let protocol = problem.subject.protocol;
         for id in self.useful.clone() {
             let Some((excluded, lemma)) = problem.proved_lemma(id) else { continue };
@@ -120,7 +125,7 @@ impl Assuming {
             }
         }
 
-        problem.requested.borrow_mut().extend(&self.useful);
+        task.requested_lemmas.extend(&self.useful);
         Err(if self.useful.is_empty() { Ending::Exhausted } else { Ending::Waiting })
     }
 }

@@ -1,5 +1,7 @@
 //! The work of one turn of Z3. It records its results in the problem, and charges all work to the turn.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
@@ -11,7 +13,6 @@ use paramcheck_rewriting_smt::{Export, Gap, Moment, NoExport, Outcome, Property,
 use super::program::Z3;
 use crate::task::{Ending, Obstacle, Proof, SmtGap, Task};
 use crate::views::Problem;
-use crate::views::solved::Request;
 use crate::work::{SAMPLES, charge, translating};
 
 /// The properties that are proved together.
@@ -26,6 +27,21 @@ pub(super) enum Class {
 impl Class {
     fn of(property: &Property<'_>) -> Class {
         if property.ideal.is_none() || property.is_invariant() { Class::Invariants } else { Class::Deadlocks }
+    }
+}
+
+/// The task of one run of Z3.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Request {
+    /// The names of the properties to prove.
+    pub(super) wanted: Vec<String>,
+    /// The number of invariants that are proved already.
+    premises: usize,
+}
+
+impl Request {
+    pub(super) fn wants(&self, property: &Property<'_>) -> bool {
+        self.wanted.iter().any(|name| name == property.name)
     }
 }
 
@@ -53,7 +69,17 @@ impl<'w, 's> Worker<'w, 's> {
     }
 
     pub(super) fn has_open_task(&self) -> bool {
-        self.names.iter().any(|name| !self.problem.solved.borrow().has_proved(name))
+        self.names.iter().any(|name| !self.has_proved(name))
+    }
+
+    fn has_proved(&self, name: &str) -> bool {
+        self.problem.subject.find(name).is_some_and(|id| self.problem.solved.borrow().has_proved(id))
+    }
+
+    /// Records the result for a wanted property.
+    fn record(&self, name: &str, result: Result<Proof, SmtGap>) {
+        let id = self.problem.subject.find(name).expect("no built-in lemma is wanted");
+        self.problem.solved.borrow_mut().results.insert(id, result);
     }
 
     /// Returns the request for the open properties of a class. It has all invariants, whether or not they are selected.
@@ -91,21 +117,16 @@ impl<'w, 's> Worker<'w, 's> {
             let decided =
                 self.tasks.iter().find(|task| task.property.name == property.name && task.decision.is_some());
             if decided.is_none_or(Task::is_proved) {
-                let is_proved = decided.is_some()
-                    || certified.contains(&property.name)
-                    || self.problem.solved.borrow().has_proved(property.name);
+                let is_proved =
+                    decided.is_some() || certified.contains(&property.name) || self.has_proved(property.name);
                 candidates.push(Property { is_proved, ..property });
             }
         }
         candidates
     }
 
-    /// Adds the place invariants of the steps to the proved lemmas, unless an earlier turn has done so.
+    /// Adds the place invariants of the steps to the proved lemmas.
     pub(super) fn prove_place_invariants(&mut self) -> Result<(), Ending> {
-        if self.problem.solved.borrow().has_tried_places {
-            return Ok(());
-        }
-
         let protocol = self.problem.subject.protocol;
         let (lemmas, outcomes) = self.run(|solver, budget| {
             let lemmas = place_invariants(protocol, budget)?;
@@ -120,7 +141,6 @@ impl<'w, 's> Worker<'w, 's> {
         })?;
 
         let solved = &mut *self.problem.solved.borrow_mut();
-        solved.has_tried_places = true;
         for (lemma, outcome) in lemmas.iter().zip_eq(outcomes) {
             if matches!(outcome, Outcome::Proved(_)) {
                 solved.lemmas.push(lemma.proved());
@@ -136,26 +156,28 @@ impl<'w, 's> Worker<'w, 's> {
             if let SmtGap::Open(failing, open) = &gap {
                 self.note_steps(failing, open);
             }
-            self.problem.solved.borrow_mut().results.insert(name.to_owned(), Err(gap));
+            self.record(name, Err(gap));
         }
         Ok(())
     }
 
     /// Records the actions that do not preserve the property `name` as it is written.
     fn note_steps(&self, name: &str, gap: &Gap) {
-        for moment in gap.refuted.iter().filter(|_| name != BUILT_IN_LEMMA) {
+        for moment in &gap.refuted {
             if let Moment::Step(action) = moment {
                 self.problem.note_not_preserved(name, &self.problem.subject.protocol.actions[*action].name);
             }
         }
     }
 
-    /// Infers lemmas for the wanted properties that are `served`, and then proves all that it can.
+    /// Infers lemmas for the wanted properties that are `served`, and then proves all that it can. The `checked`
+    /// requests have failed without further lemmas.
     pub(super) fn infer(
         &mut self,
         inference: &mut Inference<'_>,
         request: &Request,
         served: &[String],
+        checked: &BTreeSet<Request>,
     ) -> Result<(), Ending> {
         let mut stated = self.stated(request);
         loop {
@@ -171,12 +193,12 @@ impl<'w, 's> Worker<'w, 's> {
         for property in stated.extract_if(.., |property| inference.hopeless.contains_key(property.name)) {
             let Hopeless { name, gap } = inference.hopeless[property.name].clone();
             let gap = SmtGap::Open(name, gap.into());
-            self.problem.solved.borrow_mut().results.insert(property.name.to_owned(), Err(gap));
+            self.record(property.name, Err(gap));
         }
 
         // The gaps of this proof are not recorded, since they may be about lemmas that the user has never seen.
-        let is_new = inference.lemmas.len() > self.problem.solved.borrow().lemmas.len()
-            || !self.problem.solved.borrow().checked.contains(request);
+        let is_new =
+            inference.lemmas.len() > self.problem.solved.borrow().lemmas.len() || !checked.contains(request);
         if is_new && stated.iter().any(|property| request.wants(property)) {
             self.prove(request, &stated, &inference.lemmas)?;
         }
@@ -214,20 +236,20 @@ impl<'w, 's> Worker<'w, 's> {
     fn record_proof(&self, name: &str, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) {
         self.problem.note_decided(name);
 
-        let solved = &mut *self.problem.solved.borrow_mut();
         let mut inferred = Vec::new();
         for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
             let lemma = &lemmas[position];
             inferred.push(lemma.text.clone());
-            if solved.lemmas.iter().all(|known| known.text != lemma.text) {
-                solved.lemmas.push(lemma.proved());
+            let proved = &mut self.problem.solved.borrow_mut().lemmas;
+            if proved.iter().all(|known| known.text != lemma.text) {
+                proved.push(lemma.proved());
             }
         }
 
         let names =
             premises.iter().filter_map(|position| stated.get(*position)).map(|property| property.name);
         let stated = names.filter(|name| *name != BUILT_IN_LEMMA).map(str::to_owned).collect();
-        solved.results.insert(name.to_owned(), Ok(Proof::Smt { stated, inferred }));
+        self.record(name, Ok(Proof::Smt { stated, inferred }));
     }
 
     /// Runs a `task` with the solver, and charges the work of both. The end of the turn does not interrupt it.
