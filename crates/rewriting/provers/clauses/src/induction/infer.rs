@@ -88,6 +88,8 @@ struct Test {
 /// The remaining attempts at an obligation.
 struct Agenda {
     task: Task,
+    /// The claim about the property whose share of the work it uses.
+    root: usize,
     is_for_deadlock: bool,
     stages: VecDeque<Stage>,
     /// The work of the earlier attempts.

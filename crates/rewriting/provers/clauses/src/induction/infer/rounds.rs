@@ -1,12 +1,14 @@
 //! The course of inference: it opens instances, and then goes through rounds with richer and richer candidates. It
 //! can pause between any two attempts at an obligation.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
+use itertools::Itertools;
 use log::info;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{Formula, Update};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Step};
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use super::chains::Chains;
@@ -16,7 +18,9 @@ use crate::cube::{Pattern, is_link, is_value_sort};
 use crate::defined::is_defined;
 use crate::induction::topology::topology_relations;
 use crate::induction::views::{Template, Views};
-use crate::induction::{Claims, Counterexample, Diagnosis, Endings, Source, atoms, comparisons, instances};
+use crate::induction::{
+    Claims, Counterexample, Diagnosis, Endings, Source, Task, atoms, comparisons, instances,
+};
 use crate::journal::{INFERENCE, Journal};
 use crate::samples::Samples;
 use crate::search::{Ending, Search};
@@ -73,6 +77,8 @@ pub(super) struct Course {
     round_work: u64,
     deadlocks: Account,
     invariants: Account,
+    /// The work on the obligations that each root relies on, by the position of its claim.
+    spent: BTreeMap<usize, u64>,
     /// Whether a round of this pass has used up its work.
     needs_work: bool,
     /// The number of proofs by the backward search when the first round began.
@@ -489,13 +495,33 @@ impl Prover<'_, '_> {
         for is_for_deadlock in [are_deadlocks_behind, !are_deadlocks_behind] {
             let is_of_kind =
                 |property: usize| self.search.properties[property].goal.is_deadlock == is_for_deadlock;
-            let roots =
-                self.claims.roots().filter(|root| self.claims.all[*root].property().is_some_and(is_of_kind));
-            let Some(task) = self.claims.task(&self.claims.support(roots)) else { continue };
+            let mut roots = self.claims.roots().collect_vec();
+            roots.retain(|root| self.claims.all[*root].property().is_some_and(is_of_kind));
+
+            let Some((root, task)) = self.neediest(&roots) else { continue };
             if self.course.account(is_for_deadlock).left > 0 {
-                return Some(Agenda { task, is_for_deadlock, stages: [Stage::Brief].into(), work: 0 });
+                return Some(Agenda { task, root, is_for_deadlock, stages: [Stage::Brief].into(), work: 0 });
             }
             self.course.needs_work = true;
+        }
+        None
+    }
+
+    /// Returns the one of `roots` that is furthest behind its share of the work, and its first open obligation. All have the
+    /// same share, except that `fault` has as much as all others together, since every other proof needs it.
+    fn neediest(&self, roots: &[usize]) -> Option<(usize, Task)> {
+        let others = roots.len().saturating_sub(1).max(1) as u64;
+        let used = |root: usize| {
+            let spent = self.course.spent.get(&root).copied().unwrap_or(0);
+            let property = self.claims.all[root].property().expect("a root is about a property");
+            let is_fault = matches!(self.search.properties[property].source, SafetyGoal::Fault);
+            if is_fault { spent / others } else { spent }
+        };
+
+        for root in roots.iter().copied().sorted_by_key(|root| used(*root)) {
+            if let Some(task) = self.claims.task(&self.claims.support([root])) {
+                return Some((root, task));
+            }
         }
         None
     }
@@ -530,6 +556,8 @@ impl Prover<'_, '_> {
         };
         self.claims.log(self.search, INFERENCE, agenda.task, outcome, agenda.work);
         has_progressed?;
+
+        *self.course.spent.entry(agenda.root).or_default() += agenda.work;
 
         // A round goes on while it refutes obligations.
         let account = self.course.account(agenda.is_for_deadlock);
