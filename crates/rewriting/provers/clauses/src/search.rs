@@ -209,6 +209,8 @@ pub(crate) struct Search<'a> {
     /// The current attempt, with the work that it has left.
     attempt: Attempt,
     candidates: usize,
+    /// The number of instances that have been opened for claims about the initial states.
+    opened_for_starts: usize,
     /// The number of candidates of the attempt that one of their own bad cubes has refuted, perhaps by an
     /// abstract sample.
     pub(crate) wrong_candidates: usize,
@@ -247,6 +249,7 @@ impl<'a> Search<'a> {
             is_stale: false,
             attempt: Attempt::default(),
             candidates: 0,
+            opened_for_starts: 0,
             wrong_candidates: 0,
             reliability: Reliability::default(),
             forced: Vec::new(),
@@ -353,6 +356,7 @@ impl<'a> Search<'a> {
         self.samples.forget_abstract_samples();
         self.splits.clear();
         self.forced.clear();
+        self.free_bad_cubes();
         self.live.retain(|id| self.clauses[*id].is_proved && self.clauses[*id].role == Role::Invariant);
 
         // The witness variables of the proved clauses need their axioms too.
@@ -376,6 +380,30 @@ impl<'a> Search<'a> {
         self.candidates = 0;
         self.wrong_candidates = 0;
         self.is_stale = true;
+    }
+
+    /// Frees the bad cubes of an attempt that has ended. A proved clause needs only the clauses that cover its own, so it keeps
+    /// one empty bad cube with all of these.
+    pub(crate) fn free_bad_cubes(&mut self) {
+        self.queue = BinaryHeap::new();
+        let old = std::mem::replace(&mut self.bad_cubes, IndexVec::new());
+        for owner in self.clauses.indices() {
+            let clause = &mut self.clauses[owner];
+            let Some(ids) = clause.bad_cubes.take() else { continue };
+            if !clause.is_proved {
+                continue;
+            }
+
+            let used = ids.iter().flat_map(|id| old[*id].used.iter().flatten().copied()).unique().collect();
+            let summary = BadCube {
+                owner,
+                origin: Origin::Start,
+                region: Region::default(),
+                arguments: Elements::new(),
+                used: Some(used),
+            };
+            clause.bad_cubes = Some(vec![self.bad_cubes.push(summary)]);
+        }
     }
 
     /// Returns the cubes of the candidates that the attempt needs and has not proved.

@@ -16,6 +16,9 @@ pub(crate) mod first_instances {
     pub(crate) const MAX_TREES: usize = 16;
     /// The maximum number of instances.
     pub(crate) const MAX_INSTANCES: usize = 80;
+    /// The maximum number of instances that are opened for claims about the initial states. Each can take megabytes. With 4,
+    /// `examples/unknown/votes.rws` loses its proof (77ec035eb).
+    pub(crate) const MAX_FOR_STARTS: usize = 16;
     /// The number of instances up to which an architecture counts as having few shapes, like a ring.
     pub(crate) const FEW_INSTANCES: usize = 5;
     /// The work after which no further size is tried for a first sample.

@@ -43,11 +43,17 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
         // A lemma that `sets` has asked for since the last turn needs the attempts that have already ended.
         let wanted = due.iter().map(|position| tasks[*position].id).collect_vec();
         searches.take_if(|searches| wanted.iter().any(|id| !searches.wanted.contains(id)));
-        let searches = match &mut searches {
-            Some(searches) => searches,
+        let current = match &mut searches {
+            Some(current) => current,
             none => none.insert(Searches::new(problem, &wanted, turn.budget)?),
         };
-        searches.resume(tasks, due, turn, &mut numbers)
+        let attempts = current.resume(tasks, due, turn, &mut numbers);
+
+        // The methods that follow run further engines, which need the memory.
+        if turn.is_last() && !problem.tuning.is_lifted() {
+            searches = None;
+        }
+        attempts
     })
 }
 

@@ -19,8 +19,8 @@ pub(super) struct Novelty {
     words: usize,
     rows: usize,
     /// A bit set for each pair of features. The triple `(a, b, c)` has been seen if the row of `(a, b)` has `c`, or that of
-    /// `(a, c)` has `b`.
-    table: Vec<u64>,
+    /// `(a, c)` has `b`. Clones share it until they record a sample.
+    table: Rc<Vec<u64>>,
     /// For each feature, the bit sets of the most recent samples in which it became true.
     recent: Vec<VecDeque<Rc<[u64]>>>,
 }
@@ -37,7 +37,12 @@ impl Novelty {
     pub(super) fn new(features: usize) -> Novelty {
         let words = features.div_ceil(64).max(1);
         let rows = features.saturating_mul(features).clamp(1, (MAX_WORDS / words) | 1);
-        Novelty { words, rows, table: vec![0; rows * words], recent: vec![VecDeque::new(); features] }
+        Novelty {
+            words,
+            rows,
+            table: Rc::new(vec![0; rows * words]),
+            recent: vec![VecDeque::new(); features],
+        }
     }
 
     /// Records the triples of `all` that begin with one of `changed`. Returns whether one of them is new.
@@ -86,7 +91,9 @@ impl Novelty {
 
             let is_new = |third| self.table[row_of(third)][second / 64] >> (second % 64) & 1 == 0;
             is_novel = is_novel || difference(set, row).any(is_new);
-            self.table[row_of(second)].iter_mut().zip(set).for_each(|(seen, members)| *seen |= members);
+            for (seen, members) in Rc::make_mut(&mut self.table)[row_of(second)].iter_mut().zip(set) {
+                *seen |= members;
+            }
         }
         is_novel
     }

@@ -17,6 +17,7 @@ use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
 use crate::tuning::abstract_samples::{ABSTRACT_WALKS, MAX_HITS};
 use crate::tuning::deadlock_splits;
+use crate::tuning::first_instances::MAX_FOR_STARTS;
 use crate::tuning::links::MAX_CHECKS;
 use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
@@ -148,7 +149,12 @@ impl Search<'_> {
                 self.starts.push(id);
                 Ok(Some(id))
             }
-            Start::Possible(tree) if self.samples.open(&tree, &self.effort)? => Ok(None),
+            Start::Possible(tree)
+                if self.opened_for_starts < MAX_FOR_STARTS && self.samples.open(&tree, &self.effort)? =>
+            {
+                self.opened_for_starts += 1;
+                Ok(None)
+            }
             Start::Possible(_) | Start::Unknown => Err(Obstacle::Start.into()),
         }
     }

@@ -379,6 +379,10 @@ impl Backward {
             endings[position].get_or_insert(ending);
         }
 
+        if !search.is_running() {
+            search.free_bad_cubes();
+        }
+
         if search.is_running() {
             self.running = Some(job);
         } else if matches!(job.stage, Stage::Joint | Stage::Long { .. }) {
