@@ -159,7 +159,7 @@ fn without_statistics(case: &Case) -> Protocol {
 /// Proves every case by recurrent sets that drop transitions, even if it would not need to.
 pub(super) fn by_dropping(case: &Case) -> Findings {
     let protocol = &without_statistics(case);
-    let budget = &Budget::unlimited().with_work(300);
+    let budget = &Budget::unlimited().with_work(3_000);
     let is_proved = |part: &local_deadlock::Case| {
         let Ok(mut expansion) = LiveExpansion::new(protocol, part.property.goal().unwrap(), budget) else {
             return false;
