@@ -262,7 +262,7 @@ impl Explainer<'_> {
         let marking = instance.marking(self.state);
         let owners: BTreeSet<_> = instance.slots.iter().filter_map(|slot| slot.owner).collect();
         let entries = instance.entries();
-        let mut groups: BTreeMap<(Option<String>, Vec<String>), Vec<ComponentId>> = BTreeMap::new();
+        let mut groups: BTreeMap<_, Vec<ComponentId>> = BTreeMap::new();
         for id in components.filter(|id| owners.contains(id)) {
             let ty = instance.type_of(id);
             let state = &instance.protocol.architecture.types[ty].states[marking[id]].name;
@@ -273,11 +273,12 @@ impl Explainer<'_> {
             } else {
                 (None, self.changed_values(&entries, id))
             };
-            groups.entry(key).or_default().push(id);
+            let ignores_unfair = key.0.is_none() && continuations[&id] == Continuation::WithoutUnfair;
+            groups.entry((key, ignores_unfair)).or_default().push(id);
         }
 
         let mut waits = Vec::new();
-        for ((reason, changed), ids) in groups {
+        for (((reason, changed), ignores_unfair), ids) in groups {
             let agents = self.names(&ids);
             let subject = subject(&agents);
             let text = if let Some(reason) = reason {
@@ -285,7 +286,8 @@ impl Explainer<'_> {
             } else {
                 let pronoun = if ids.len() == 1 { "it" } else { "them" };
                 let values = if changed.is_empty() { pronoun.to_owned() } else { listed(&changed) };
-                format!("{subject}, but no step was found that would change {values}")
+                let limit = if ignores_unfair { " and is not `unfair`" } else { "" };
+                format!("{subject}, but no step was found that would change {values}{limit}")
             };
             waits.push(Wait { agents, text, ..Wait::default() });
         }
