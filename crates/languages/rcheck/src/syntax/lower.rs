@@ -52,7 +52,7 @@ pub struct Lowered {
 /// Resolves and type-checks `file`. `text` is the source, from which properties take their display text.
 /// `as_rcheck` selects the published engine's semantics.
 pub(crate) fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
-    let mut context = Context { diagnostics: Vec::new(), guards: Vec::new(), nodes: 0, text };
+    let mut context = Context::new(text);
     let system = lower_system(&mut context, file);
     let system = system.map(|system| if as_rcheck { dialect::published(system) } else { system });
     if !as_rcheck {
@@ -82,5 +82,6 @@ fn lower_system(context: &mut Context<'_>, file: &File) -> Option<System> {
         initial::bounds(context, &names, &mut system);
     }
     spec::specs(context, file, &names, &mut system);
+    context.reject_mixed_spellings();
     Some(system)
 }

@@ -224,6 +224,7 @@ impl Scope for ObservationLowering<'_, '_> {
             }
             (Some(Global::Property(_)), _) => return self.property(context, name, span),
             (None, _) if is_current_channel(self.system, name) => {
+                context.channel_alias.get_or_insert(span);
                 return self.word(context, Word::Chan, span);
             }
             (None, "supplier") => MessageAtom::Supplier,

@@ -22,7 +22,7 @@ impl<'f> Resolver<'f> {
     /// Creates a resolver without bound variables. `system` has been lowered from `file`, and that parsed
     /// from `text`.
     pub fn new(file: &'f File, text: &'f str, system: &'f System) -> Self {
-        let mut context = Context { diagnostics: Vec::new(), guards: Vec::new(), nodes: 0, text };
+        let mut context = Context::new(text);
         let (_, names) = names::collect(&mut context, file);
         Resolver { context, names, system, bound: Vec::new() }
     }

@@ -113,7 +113,10 @@ impl Scope for ModelScope<'_, '_> {
                 self.misplaced(context, &format!("`{name}`, {},", other.what()), span);
                 None
             }
-            None if is_current_channel(self.system, name) => self.word(context, Word::Chan, span),
+            None if is_current_channel(self.system, name) => {
+                context.channel_alias.get_or_insert(span);
+                self.word(context, Word::Chan, span)
+            }
             None => {
                 self.unknown(context, name, span);
                 None
@@ -160,8 +163,10 @@ impl Scope for ModelScope<'_, '_> {
 }
 
 /// Whether a name that is not declared denotes the channel of the message, as `ch` does in Section 3 of the article.
+/// If some agent has such a variable, that is more likely to be meant.
 pub(super) fn is_current_channel(system: &System, name: &str) -> bool {
-    name == "ch" && system.syntax == Syntax::Article
+    let is_local = system.agents.iter().flat_map(|agent| &agent.locals).any(|local| local.name == name);
+    name == "ch" && system.syntax == Syntax::Article && !is_local
 }
 
 pub(super) fn constant<A>(position: usize, ty: Type) -> Value<A> {

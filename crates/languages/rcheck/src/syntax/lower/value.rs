@@ -137,7 +137,10 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             },
             ExprKind::Property(name) => self.scope.property(context, name, expr.span)?,
             ExprKind::Word(Word::Star) => Value::new(Term::Constant(BROADCAST), Type::Channel),
-            ExprKind::Word(word) => self.scope.word(context, *word, expr.span)?,
+            ExprKind::Word(word) => {
+                context.has_channel_keyword |= *word == Word::Chan;
+                self.scope.word(context, *word, expr.span)?
+            }
             ExprKind::Qualified(of, field) => self.scope.qualified(context, of, field)?,
             ExprKind::Location(of) => self.scope.location(context, of)?,
             ExprKind::Call(guard, actual) => self.call(context, guard, actual, expr.span, arguments)?,
