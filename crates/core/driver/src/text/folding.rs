@@ -1,9 +1,10 @@
 //! Chooses the steps that the text of a long trace omits: those that repeat a pattern, and then its middle.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_interface::{End, Trace};
+use paramcheck_interface::{End, Step, Trace};
 use paramcheck_text::counts::plural;
 
 /// The number of steps that are shown at each end of a trace that is long even without its repetitions.
@@ -50,16 +51,30 @@ impl Omission {
 pub(super) fn omissions(trace: &Trace) -> Vec<Omission> {
     let labels = trace.steps.iter().map(|step| step.event.label.as_str()).collect_vec();
     let cycle = if let End::Loop { from } = trace.end { from.min(labels.len()) } else { 0 };
-    omitted(&labels, cycle)
+    let shapes = trace.steps.iter().map(|step| shape(trace, step)).collect_vec();
+    omitted(&labels, &shapes, cycle)
 }
 
-/// Like [`omissions`], for the steps with these `labels`. No pattern extends across the position `cycle`.
-fn omitted(labels: &[&str], cycle: usize) -> Vec<Omission> {
+/// Returns what a step shares with its repetitions: its label and the variables that it changes, without their numbers.
+/// The label alone would hide the one step that takes another branch.
+fn shape(trace: &Trace, step: &Step) -> String {
+    let mut changed = BTreeSet::new();
+    for variable in step.changes.iter().filter_map(|change| trace.variables.get(change.variable)) {
+        changed.insert(without_numbers(&format!(
+            "{}.{}",
+            variable.agent,
+            variable.name.as_deref().unwrap_or_default()
+        )));
+    }
+    format!("{}: {}", without_numbers(&step.event.label), changed.iter().join(", "))
+}
+
+/// Like [`omissions`], for the steps with these `labels` and `shapes`. No pattern extends across the position `cycle`.
+fn omitted(labels: &[&str], shapes: &[String], cycle: usize) -> Vec<Omission> {
     if labels.len() <= 2 * SHOWN_STEPS + 1 {
         return Vec::new();
     }
 
-    let shapes = labels.iter().map(|label| without_numbers(label)).collect_vec();
     let mut folds = Vec::new();
     let mut position = 0;
     while position < labels.len() {
@@ -131,7 +146,14 @@ mod tests {
     use super::*;
 
     fn texts(labels: &[String], cycle: usize) -> Vec<String> {
-        omitted(&labels.iter().map(String::as_str).collect_vec(), cycle).iter().map(Omission::text).collect()
+        by_labels(&labels.iter().map(String::as_str).collect_vec(), cycle)
+            .iter()
+            .map(Omission::text)
+            .collect()
+    }
+
+    fn by_labels(labels: &[&str], cycle: usize) -> Vec<Omission> {
+        omitted(labels, &labels.iter().map(|label| without_numbers(label)).collect_vec(), cycle)
     }
 
     #[test]
@@ -167,7 +189,7 @@ mod tests {
                 labels.extend(pattern.repeat(random.below(9) as usize));
             }
 
-            let omissions = omitted(&labels, 0);
+            let omissions = by_labels(&labels, 0);
             let is_shown = |step: usize| !omissions.iter().any(|omission| omission.steps.contains(&step));
             assert!((0..labels.len()).filter(|step| is_shown(*step)).count() <= 2 * SHOWN_STEPS + 1);
             assert!(
