@@ -30,14 +30,21 @@ pub(crate) fn result(
     // The search has laid out this instance before, and a counterexample must not be lost.
     let instance =
         || model.subject().represented(&net, Some(representation), &Budget::unlimited()).map_err(Bug::new);
-    let mut result = match (run, goal) {
+    let Refuted { mut result, blames_declaration } = match (run, goal) {
         (Run::Lasso(lasso), Goal::Temporal(temporal)) => {
-            return refuted(model, property, temporal, &instance()?, lasso, budget);
+            let refuted = refuted(model, property, temporal, &instance()?, lasso, budget)?;
+
+            // No search claims that a lasso is a shortest one.
+            if finder != Finder::RandomWalk {
+                return Ok(refuted);
+            }
+            refuted
         }
         (Run::Steps(steps), Goal::Safety(violation)) => {
             let instance = &instance()?;
-            Reference::new(model, Interpreter::new(instance, &budget.for_evidence()))
-                .violated(property, violation, steps)?
+            let result = Reference::new(model, Interpreter::new(instance, &budget.for_evidence()))
+                .violated(property, violation, steps)?;
+            Refuted { result, blames_declaration: false }
         }
         _ => unreachable!("the run fits the kind of the property"),
     };
@@ -51,7 +58,7 @@ pub(crate) fn result(
     if result.trace().is_some() {
         result.remarks.extend(remark.map(str::to_owned));
     }
-    Ok(Refuted { result, blames_declaration: false })
+    Ok(Refuted { result, blames_declaration })
 }
 
 /// Like [`result`], with remarks on an instance that the user has not chosen, and on fairness.

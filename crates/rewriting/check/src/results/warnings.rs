@@ -255,8 +255,9 @@ pub(crate) fn idle_within_bounds(
             names.push(format!("`{}`", action.name));
         }
     }
-    (!names.is_empty())
-        .then(|| format!("{} never fired in the searches within these bounds", words::listed(&names)))
+    (!names.is_empty()).then(|| {
+        format!("{} never fired in the exhaustive searches within these bounds", words::listed(&names))
+    })
 }
 
 /// Returns a condition that holds wherever an action is enabled. It ignores the parameters of infinite types.

@@ -123,11 +123,13 @@ impl<'a> Cycle<'a> {
             }
         }
 
-        // The steps that would leave the cycle, but whose action fires with other choices.
+        // The steps that would leave the cycle, but whose action fires with other choices. If a clock advances, even
+        // the last step of the cycle leads to another state.
         let mut exits = offers.iter().filter(|offer| {
             offer.strength >= Strength::Weak
                 && fired.contains(&offer.action)
                 && offer.step.target.as_ref().is_ok_and(|target| !self.states.contains(&target))
+                && offer.step.target != self.taken[offer.at].target
         });
         let divisible = exits.clone().find(|offer| {
             !offer.step.moves.is_empty() && self.taken.iter().all(|taken| taken.moves != offer.step.moves)

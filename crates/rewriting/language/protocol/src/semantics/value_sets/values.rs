@@ -242,7 +242,7 @@ mod tests {
 
     fn samples() -> Vec<Values> {
         let ends = [BELOW_ALL, -2, 0, 1, 3, ABOVE_ALL];
-        let intervals = ends.iter().tuple_combinations().map(|(low, high)| Values::between(*low, *high));
+        let intervals = ends.iter().array_combinations().map(|[low, high]| Values::between(*low, *high));
         let lists = [-2, 0, 1, 5].into_iter().powerset().map(Values::from_iter);
         intervals.chain(lists).collect()
     }
