@@ -332,6 +332,7 @@ impl CheckJob<'_> {
         let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
         let budget = budget.within(self.time.saturating_mul(count));
         let mut reported = BTreeSet::new();
+        let mut diagnosed = BTreeSet::new();
         let mut bug = None;
         let mut report = |result: &CheckResult| {
             // A result comes with its verdict, and again when it is complete.
@@ -349,8 +350,11 @@ impl CheckJob<'_> {
         options.shows_interim = self.order == Order::FastestFirst;
         driver::check(model, properties, &plan, &options, &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
-            CheckEvent::Interim(result) if result.details.is_empty() => {}
+            // A result without details matters only if it withdraws a diagnosis.
+            CheckEvent::Interim(result)
+                if result.details.is_empty() && !diagnosed.contains(&result.property.name) => {}
             CheckEvent::Interim(CheckResult { property, details, .. }) => {
+                diagnosed.insert(property.name.clone());
                 (self.emit)(StreamEvent::Interim {
                     property: property.name.clone(),
                     details: details.clone(),

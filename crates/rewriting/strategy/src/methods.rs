@@ -180,7 +180,9 @@ fn over_inputs<'p, 's>(problem: &'p Problem<'s>, mut inputs: Vec<Input<'p, 's>>)
             });
             match &attempt {
                 Ok(_) | Err(Ending::Bug(_) | Ending::Invalid(_)) => return attempt,
-                Err(Ending::Paused | Ending::Waiting | Ending::Postponed) => inputs.push(input),
+                Err(Ending::Paused | Ending::Diagnosed | Ending::Waiting | Ending::Postponed) => {
+                    inputs.push(input)
+                }
                 Err(Ending::Declined(Some(obstacle))) => task.note(obstacle.clone()),
                 Err(Ending::Declined(None) | Ending::Exhausted) => {}
             }

@@ -393,10 +393,19 @@ impl<'p, 's> Scheduler<'p, 's> {
 
             let mut names = due.iter().map(|position| &self.tasks[*position].property.name);
             debug!("{}: round {} allows {allowance:?} for {}", row.name, slot.round, names.join(", "));
-            let (attempts, cost) = run(slot, allowance, budget, |turn| self.call(slot.row, due, turn));
+            let (attempts, cost) = run(slot, allowance, budget, |turn| {
+                let attempts = self.call(slot.row, due, turn);
+                if !matches!(attempts[..], [Err(Ending::Diagnosed), ..]) {
+                    return Ok(attempts);
+                }
+                if self.problem.is_watched {
+                    due.iter().try_for_each(|position| announce(&self.tasks, *position))?;
+                }
+                Ok(self.call(slot.row, due, turn))
+            });
             self.states[slot.row].total += cost.work;
 
-            for (&position, attempt) in due.iter().zip_eq(attempts) {
+            for (&position, attempt) in due.iter().zip_eq(attempts?) {
                 self.record(slot.row, position, attempt, cost, announce)?;
             }
         }
@@ -491,6 +500,7 @@ impl<'p, 's> Scheduler<'p, 's> {
             Ok(decision) => task.decision = Some(Ok(decision)),
             Err(Ending::Bug(bug)) => task.decision = Some(Err(bug)),
             Err(Ending::Invalid(invalid)) => return Err(invalid),
+            Err(Ending::Diagnosed) => unreachable!("a turn is interrupted only once"),
             Err(Ending::Postponed | Ending::Waiting) => {}
             Err(Ending::Paused) => _ = state.paused.insert(position),
             Err(ending @ (Ending::Exhausted | Ending::Declined(_))) => {
@@ -545,6 +555,6 @@ fn outcome(attempt: &Attempt, cost: Cost) -> Option<&'static str> {
         Err(Ending::Waiting | Ending::Postponed) => (cost.work > 0).then_some("waiting"),
         Err(Ending::Exhausted) => Some("exhausted"),
         Err(Ending::Declined(Some(_))) => Some("declined"),
-        Err(Ending::Declined(None) | Ending::Bug(_) | Ending::Invalid(_)) => None,
+        Err(Ending::Declined(None) | Ending::Diagnosed | Ending::Bug(_) | Ending::Invalid(_)) => None,
     }
 }

@@ -516,6 +516,8 @@ pub(crate) enum Ending {
     Waiting,
     /// The allowance has ended. The method can go on in its next turn.
     Paused,
+    /// The method has interrupted its turn, because the user should see its diagnosis. It is called again at once.
+    Diagnosed,
     /// The method has nothing left to try.
     Exhausted,
     /// The method does not apply. The obstacle says why, if that is of interest.
@@ -535,7 +537,7 @@ impl Ending {
             Ending::Exhausted => 2,
             Ending::Postponed => 3,
             Ending::Waiting => 4,
-            Ending::Paused => 5,
+            Ending::Paused | Ending::Diagnosed => 5,
         }
     }
 }

@@ -24,6 +24,7 @@ pub mod system;
 pub mod theory;
 
 pub use failing::FailingSteps;
+pub(crate) use failing::SurveyedStep;
 pub(crate) use generalized::GeneralizedView;
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;

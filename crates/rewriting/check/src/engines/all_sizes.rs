@@ -87,6 +87,11 @@ impl Engine for AllSizes<'_> {
                 return report(Early { id, provisional, timing: Timing::Interim });
             }
 
+            if let Some(result) = interim.withdraw(task) {
+                let provisional = Provisional::new(result, self.support(problem, task));
+                report(Early { id: task.id, provisional, timing: Timing::Interim });
+            }
+
             let remains =
                 |task: &Task<'_>| task.decision.is_none() && task.property.inclusion != Inclusion::IfViolated;
             if let Ok(result) = results.entry(task.id).or_insert(result_of(task)) {

@@ -233,19 +233,39 @@ impl Reporter<'_> {
     }
 }
 
-/// Lists the steps that fail, with one line for each property.
+/// Lists the steps that fail, and those that are undecided, with one line of each for each property.
 pub(crate) fn failing_steps(model: &RewritingModel, failing: &[FailingSteps]) -> Option<Detail> {
-    let mut lines = vec!["the invariants are not inductive as they are written".to_owned()];
+    let quoted = |steps: &[String]| steps.iter().map(|step| format!("`{step}`")).collect_vec();
+    let heading = if failing.iter().any(|it| !it.steps.is_empty()) {
+        "the invariants are not inductive as they are written"
+    } else {
+        "none is known, but the invariants are not proved to be inductive as they are written"
+    };
+
+    let mut lines = vec![heading.to_owned()];
     let mut values = Vec::new();
-    for FailingSteps { id, steps } in failing {
+    for FailingSteps { id, steps, undecided } in failing {
         let property = &model.subject().properties[id.index()];
-        let quoted = steps.iter().map(|step| format!("`{step}`")).collect_vec();
-        lines.push(if model.is_fault(property) {
-            format!("they allow a runtime error in {}", words::listed(&quoted))
-        } else {
-            format!("`{}` is not preserved by {}", property.name, words::alternatives(&quoted))
-        });
-        values.push(json!({ "property": property.name, "steps": steps }));
+        if model.is_fault(property) {
+            lines.push(format!("they allow a runtime error in {}", words::listed(&quoted(steps))));
+        } else if !steps.is_empty() {
+            lines.push(format!(
+                "`{}` is not preserved by {}",
+                property.name,
+                words::alternatives(&quoted(steps))
+            ));
+        }
+
+        let mut value = json!({ "property": property.name, "steps": steps });
+        if !undecided.is_empty() {
+            lines.push(format!(
+                "`{}` is not proved for {}",
+                property.name,
+                words::alternatives(&quoted(undecided))
+            ));
+            value["undecided"] = json!(undecided);
+        }
+        values.push(value);
     }
     (!failing.is_empty()).then(|| Detail::new("failing-steps", lines.join("\n")).with_value(values))
 }

@@ -44,6 +44,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_logic::threshold::Time;
 use rustc_hash::{FxHashMap, FxHashSet};
 pub(crate) use topology::topology_relations;
+pub use written::Survey;
 pub(crate) use written::Written;
 
 use crate::cover::ClauseId;
@@ -58,6 +59,7 @@ use crate::tuning::term_depth::AXIOM_PRICE;
 type Endings = [Option<Ending>];
 
 /// The origin of a [`Claim`].
+#[derive(Clone)]
 enum Source {
     /// The lemmas exclude the error of the property at this position.
     Error(usize),
@@ -70,6 +72,7 @@ enum Source {
 }
 
 /// One of the two cases of a split on a least member.
+#[derive(Clone)]
 struct Case {
     /// The position of the property.
     property: usize,
@@ -109,6 +112,7 @@ enum Failure {
 }
 
 /// A lemma, or the claim that the lemmas exclude an error.
+#[derive(Clone)]
 struct Claim {
     source: Source,
     /// The lemma, or the negation of the error.
@@ -276,6 +280,20 @@ impl Claims {
         }
 
         claims
+    }
+
+    /// Returns the same claims and refutations, without the caches.
+    fn copy(&self) -> Claims {
+        Claims {
+            all: self.all.clone(),
+            clauses: self.clauses.clone(),
+            start: self.start.clone(),
+            axiom: self.axiom.clone(),
+            background_axioms: self.background_axioms.clone(),
+            arithmetic: Arithmetic::default(),
+            hard: Vec::new(),
+            link_failures: FxHashMap::default(),
+        }
     }
 
     fn import_clauses(&mut self, search: &Search<'_>) {

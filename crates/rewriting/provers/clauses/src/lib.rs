@@ -46,7 +46,7 @@ use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-pub use strategy::Prover;
+pub use strategy::{Prover, Thoroughness};
 
 /// A safety property.
 #[derive(Clone, Debug)]
@@ -153,6 +153,8 @@ pub struct Outcomes {
     pub outcomes: Vec<Outcome>,
     /// For each property, the result of [`Prover::preview`], until there is a final diagnosis.
     pub previews: Vec<Option<induction::Diagnosis>>,
+    /// The result of the latest [survey](Prover::survey).
+    pub survey: induction::Survey,
     /// The actions that were enabled in some sample.
     pub enabled: Vec<ActionId>,
     /// The size of the largest instance that was sampled.

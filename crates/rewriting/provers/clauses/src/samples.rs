@@ -118,6 +118,22 @@ impl<'a> Samples<'a> {
         self.build(tree, MAX_CASES, effort)
     }
 
+    /// Builds the instance of `tree` without any sample, unless it is too large. It does not join the open ones.
+    pub(crate) fn without_walks(
+        &self,
+        tree: &RewritingTree,
+        effort: &Effort,
+    ) -> Result<Option<Sampled>, Stop> {
+        if self.is_too_large(tree) {
+            return Ok(None);
+        }
+        match Sampled::new(self.translation, tree, &self.signature, MAX_CASES, effort) {
+            Ok(instance) => Ok(Some(instance)),
+            Err(NotBuilt::Stopped(stop)) => Err(stop),
+            Err(NotBuilt::TooLarge(_) | NotBuilt::TooManyCases(_)) => Ok(None),
+        }
+    }
+
     /// Opens the smallest instance that had too many cases, with a limit that is higher by `factor`.
     pub(crate) fn open_refused(&mut self, factor: usize, effort: &Effort) -> Result<(), Stop> {
         let mut refused = self.refusals.borrow().clone();

@@ -13,6 +13,7 @@ mod discharge;
 mod generalize;
 mod reliability;
 
+use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
@@ -191,7 +192,7 @@ pub(crate) struct Search<'a> {
     /// Their names in the log.
     pub(crate) names: Vec<&'a str>,
     /// The greatest work on one obligation that the log has reported.
-    pub(crate) most_work: u64,
+    pub(crate) most_work: Cell<u64>,
     direct_engine: Box<dyn DirectEngine + 'a>,
     clauses: IndexVec<ClauseId, Clause>,
     bad_cubes: IndexVec<ToBlockId, BadCube>,
@@ -237,7 +238,7 @@ impl<'a> Search<'a> {
             relations: Vec::new(),
             properties,
             names,
-            most_work: 0,
+            most_work: Cell::new(0),
             direct_engine,
             clauses: IndexVec::new(),
             bad_cubes: IndexVec::new(),

@@ -17,13 +17,14 @@ use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::effort::Effort;
-use crate::induction::{Counterexample, Diagnosis, Inferrer, Written};
+use crate::induction::{Diagnosis, Inferrer, Survey, Written};
 use crate::journal::{AS_WRITTEN, INFERENCE, Journal, SAMPLING};
 use crate::samples::Samples;
 use crate::search::{Ending, Run, Search};
 use crate::tuning::alternation::{ADVANTAGE, GROWTH, HEAD_START, MIN_SLICE, SAMPLING_WORK, SECOND_PASS};
+use crate::tuning::as_written::LEAST_SURVEYED;
 use crate::tuning::brief_searches::{
-    BROAD_WORK, EARLY_DIAGNOSIS_WORK, HISTORY_WORK, LISTING_PARTS, LISTING_WORK, PREVIEW_CHECKS,
+    BRIEF_SURVEY_WORK, BROAD_WORK, HISTORY_WORK, PREVIEW_CHECKS, PREVIEW_ENCODING_WORK, SURVEY_WORK,
 };
 use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property};
 
@@ -32,6 +33,23 @@ use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property}
 enum Method {
     Backward,
     Inference,
+}
+
+/// The extent of a [survey](Prover::survey).
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Thoroughness {
+    /// It takes little longer than a typical proof.
+    Brief,
+    /// It covers some dozens of invariants and steps.
+    Full,
+}
+
+/// The result of the work before the first pass.
+#[derive(Clone, Copy)]
+struct Prepared {
+    has_samples: bool,
+    /// Whether a survey has left an obligation open.
+    has_open_obligation: bool,
 }
 
 /// A search for proofs of some properties for all instances. Each property serves as a lemma for the others.
@@ -44,7 +62,9 @@ pub struct Prover<'a> {
     endings: Vec<Option<Ending>>,
     diagnoses: Vec<Option<Diagnosis>>,
     previews: Vec<Option<Diagnosis>>,
+    survey: Survey,
     journal: Journal,
+    prepared: Option<Prepared>,
     has_begun: bool,
     /// The state of the proofs as written, once they have begun.
     written: Option<Written>,
@@ -87,6 +107,8 @@ impl<'a> Prover<'a> {
             depth: options.depth,
             inference_factor: options.inference_factor,
             journal: Journal::new(options.skipped),
+            survey: Survey::default(),
+            prepared: None,
             has_begun: false,
             written: None,
             needs_second_pass: false,
@@ -127,6 +149,12 @@ impl<'a> Prover<'a> {
     /// at the invariants as written. The next turn pays for that.
     pub fn advance(&mut self, budget: &Budget) -> Result<(), Stop> {
         self.search.effort.begin_turn(budget);
+
+        // The first pass is never interrupted, even if the caller has looked at its beginning.
+        if self.prepared.is_some() && !self.has_begun {
+            self.begin()?;
+        }
+
         loop {
             let paid = self.search.effort.pay();
             if self.is_exhausted() {
@@ -146,23 +174,41 @@ impl<'a> Prover<'a> {
         }
     }
 
-    /// Opens the first instances, and tries the invariants as they are written.
-    fn begin(&mut self) -> Result<(), Stop> {
+    /// Opens the first instances, and tries each needed obligation of the invariants briefly, unless that has been done.
+    fn prepare(&mut self) -> Result<Prepared, Stop> {
+        if let Some(prepared) = self.prepared {
+            return Ok(prepared);
+        }
         let Prover { search, endings, journal, .. } = self;
+        let mut prepared = Prepared { has_samples: false, has_open_obligation: false };
 
         journal.begin(search, endings);
         search.relations = relations::tested(search);
-        let mut has_samples = false;
         if !journal.skips(SAMPLING) {
             search.effort.allow(SAMPLING_WORK);
             let sampled = relations::sample(search, self.depth);
-            has_samples = search.effort.unless_spent(sampled)? == Some(true);
+            prepared.has_samples = search.effort.unless_spent(sampled)? == Some(true);
             journal.record(SAMPLING, true, search, endings);
         }
 
         if !journal.skips(AS_WRITTEN) {
-            self.needs_second_pass = self.depth != Depth::Written;
             let written = self.written.insert(Written::new(search, endings));
+            let invariants = search.properties.iter().filter(|property| property.is_invariant()).count();
+            let has_obligations = search.properties.iter().any(|property| property.is_obligation);
+            if self.depth == Depth::Full && invariants >= LEAST_SURVEYED && !has_obligations {
+                prepared.has_open_obligation = !written.check_briefly(search, endings)?;
+            }
+        }
+        Ok(*self.prepared.insert(prepared))
+    }
+
+    /// Tries the invariants as they are written.
+    fn begin(&mut self) -> Result<(), Stop> {
+        let Prepared { has_samples, .. } = self.prepare()?;
+        let Prover { search, endings, journal, .. } = self;
+
+        if let Some(written) = &mut self.written {
+            self.needs_second_pass = self.depth != Depth::Written;
             written.prove(search, endings, self.depth, !self.needs_second_pass)?;
             search.effort.is_on_credit = self.depth == Depth::Full && written.may_be_inductive();
             journal.record(AS_WRITTEN, true, search, endings);
@@ -252,42 +298,70 @@ impl<'a> Prover<'a> {
         Ok(())
     }
 
-    /// Looks briefly for counterexamples to the induction of the invariants as written, so that the user need not wait for
-    /// [`Prover::diagnose`]. It works on copies, so it has no effect on later turns.
+    /// Does the beginning of the first turn. If brief attempts do not prove several invariants as they are written, it then
+    /// [surveys](Prover::survey) them before any longer attempt, and keeps the counterexamples in [`Outcomes::previews`]. Returns whether
+    /// it has. That has no effect on the turns.
     ///
     /// # Errors
     /// A limit of the budget other than work is reached.
-    pub fn diagnose_as_written(&mut self, budget: &Budget) -> Result<(), Stop> {
-        self.forget_stale_diagnoses();
-        let Prover { search, endings, diagnoses, .. } = self;
-        if !self.has_begun || search.wanted(endings).iter().all(|position| diagnoses[*position].is_some()) {
-            return Ok(());
+    pub fn survey_early(&mut self, budget: &Budget) -> Result<bool, Stop> {
+        self.search.effort.begin_turn(budget);
+        if self.prepared.is_some() || self.is_exhausted() || !self.prepare()?.has_open_obligation {
+            return Ok(false);
         }
 
-        let effort = std::mem::replace(&mut search.effort, Effort::new(budget));
-        search.effort.allow(EARLY_DIAGNOSIS_WORK);
-        let samples = self.inferrer.as_ref().map_or(&search.samples, Inferrer::samples).clone();
-        let ended =
-            Inferrer::with_samples(samples, search, endings).diagnose_as_written(search, endings, diagnoses);
-        search.effort = effort;
-        search.effort.unless_spent(ended).map(drop)
+        self.survey = self.surveyed(SURVEY_WORK, budget);
+        for (preview, cause) in self.previews.iter_mut().zip(&self.survey.causes) {
+            *preview = cause.clone().map(Diagnosis::NotInductive);
+        }
+        Ok(true)
     }
 
-    /// Returns counterexamples to induction for the steps that do not preserve an open invariant as it is written, or that
-    /// may have a fault. The search is brief, so it may miss some. It works on copies, so it has no effect on later turns.
-    pub fn failing_steps(&mut self, budget: &Budget) -> Vec<Counterexample> {
-        let Prover { search, endings, .. } = self;
-        let [least, most] = LISTING_WORK;
-        let effort = std::mem::replace(&mut search.effort, Effort::new(budget));
-        search.effort.allow((effort.spent() / LISTING_PARTS).clamp(least, most));
+    /// Checks each obligation of the open invariants as they are written, and of `fault`. It keeps the result in
+    /// [`Outcomes::survey`], and fills in the missing diagnoses. It has an allowance of its own, and no effect on later turns.
+    pub fn survey(&mut self, thoroughness: Thoroughness, budget: &Budget) {
+        self.forget_stale_diagnoses();
+        let mut wanted = self.search.wanted(&self.endings);
+        wanted.retain(|position| !self.search.properties[*position].goal.is_deadlock);
 
-        // A limit only shortens the list.
-        let mut found = Vec::new();
-        let samples = self.inferrer.as_ref().map_or(&search.samples, Inferrer::samples).clone();
-        let _ =
-            Inferrer::with_samples(samples, search, endings).find_failing_steps(search, endings, &mut found);
-        search.effort = effort;
-        found
+        // Almost any model has an unreachable deadlock that inference excludes, so a deadlock alone is no reason to hurry.
+        let is_needed = match thoroughness {
+            Thoroughness::Brief => !wanted.is_empty(),
+            Thoroughness::Full => !self.search.wanted(&self.endings).is_empty(),
+        };
+        if !self.has_begun || !is_needed {
+            return;
+        }
+
+        let work = if thoroughness == Thoroughness::Brief { BRIEF_SURVEY_WORK } else { SURVEY_WORK };
+        let survey = self.surveyed(work, budget);
+        for position in wanted {
+            if self.diagnoses[position].is_none() {
+                self.diagnoses[position] = survey.causes[position].clone().map(Diagnosis::NotInductive);
+            }
+        }
+
+        // An earlier survey may have had more work, or more time.
+        let is_whole = survey.is_complete
+            || thoroughness == Thoroughness::Full && self.search.effort.budget.check().is_ok();
+        if is_whole || self.survey.failing.is_empty() {
+            self.survey = survey;
+        }
+    }
+
+    /// Returns the result of a survey with this much `work`, which is not charged to the turns.
+    fn surveyed(&mut self, work: u64, budget: &Budget) -> Survey {
+        let effort = std::mem::replace(&mut self.search.effort, Effort::new(budget));
+        self.search.effort.allow(work);
+
+        let Prover { search, endings, .. } = &*self;
+        let sampled = &self.inferrer.as_ref().map_or(&search.samples, Inferrer::samples).instances;
+        let survey = match &self.written {
+            Some(written) => written.survey(search, endings, sampled),
+            None => Written::new(search, endings).survey(search, endings, sampled),
+        };
+        self.search.effort = effort;
+        survey
     }
 
     /// Looks for the diagnoses that [`Prover::diagnose`] would give now, and keeps them in [`Outcomes::previews`]. It works on
@@ -303,7 +377,7 @@ impl<'a> Prover<'a> {
         let refusals = search.samples.refusals.borrow().clone();
         let effort = std::mem::replace(&mut search.effort, Effort::up_to(Some(PREVIEW_CHECKS)));
         search.effort.begin_turn(budget);
-        search.effort.allow(LISTING_WORK[1]);
+        search.effort.allow(PREVIEW_ENCODING_WORK);
 
         let copy = match &self.inferrer {
             Some(inferrer) => inferrer.copy(search, endings),
@@ -393,6 +467,7 @@ impl<'a> Prover<'a> {
             theory,
             outcomes,
             previews: self.previews.clone(),
+            survey: self.survey.clone(),
             enabled,
             size,
             samples: count,

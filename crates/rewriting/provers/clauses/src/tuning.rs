@@ -52,11 +52,12 @@ pub(crate) mod brief_searches {
     pub(crate) const BROAD_WORK: u64 = 100_000_000;
     /// The same with an order from history, whose proofs need more clauses.
     pub(crate) const HISTORY_WORK: u64 = 200_000_000;
-    /// The work for a counterexample to induction after each turn.
-    pub(crate) const EARLY_DIAGNOSIS_WORK: u64 = 2_000_000;
-    /// The work for listing the failing steps is one of this many parts of the work so far, within these limits.
-    pub(crate) const LISTING_PARTS: u64 = 16;
-    pub(crate) const LISTING_WORK: [u64; 2] = [2_000_000, 10_000_000];
+    /// The work of the survey after the first turn, which most proofs have to wait for.
+    pub(crate) const BRIEF_SURVEY_WORK: u64 = 4_000_000;
+    /// The work of any other survey.
+    pub(crate) const SURVEY_WORK: u64 = 50_000_000;
+    /// The work for encoding the instances of a preview.
+    pub(crate) const PREVIEW_ENCODING_WORK: u64 = 10_000_000;
     /// The work for the previews of all properties, in budget checks.
     pub(crate) const PREVIEW_CHECKS: u64 = 3_000;
 }
@@ -247,6 +248,12 @@ pub(crate) mod directed {
 pub(crate) mod as_written {
     /// The work of a brief attempt, and of one with a least element.
     pub(crate) const BRIEF_WORK: u64 = 1_000_000;
+    /// The work of the directed search in a survey.
+    pub(crate) const DIRECTED_WORK: u64 = 3_000_000;
+    /// The maximum number of instances that a survey opens because a failure names them.
+    pub(crate) const MAX_NAMED_INSTANCES: usize = 8;
+    /// The least number of invariants for which the first pass begins with a survey. With fewer, it fails soon enough.
+    pub(crate) const LEAST_SURVEYED: usize = 3;
     /// The work of a moderate attempt.
     pub(crate) const MODERATE_WORK: u64 = 20_000_000;
     /// The work of a long attempt. Each obligation gets its own, so the number of invariants and steps is not limited.

@@ -11,9 +11,9 @@ use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
-use paramcheck_rewriting_clauses::induction::Diagnosis;
+use paramcheck_rewriting_clauses::induction::{Diagnosis, Moment};
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
-use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, Outcomes};
+use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, Outcomes, Thoroughness};
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -29,7 +29,7 @@ use crate::methods::{JointMethod, Turn};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
 use crate::tuning::rounds::{DEADLOCK_DIAGNOSIS_ROUND, SECOND_DIAGNOSIS_ROUND};
 use crate::views::counters::needs_reduction;
-use crate::views::{Problem, TheoryView};
+use crate::views::{Problem, SurveyedStep, TheoryView};
 use crate::work::with_part;
 use crate::{ClauseProof, Proved};
 
@@ -47,6 +47,11 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
             Some(current) => current,
             none => none.insert(Searches::new(problem, &wanted, turn.budget)?),
         };
+        if let Some(plain) = &mut current.plain
+            && plain.survey_early(tasks, due, turn)
+        {
+            return Err(Ending::Diagnosed);
+        }
         let attempts = current.resume(tasks, due, turn, &mut numbers);
 
         // The methods that follow run further engines, which need the memory.
@@ -159,8 +164,8 @@ struct Search<'p, 's> {
     decided: BTreeSet<usize>,
     /// The totals of the prover's attempts after its last turn.
     logged: Vec<clauses::Record>,
-    /// Whether it has looked for the failing steps.
-    has_listed: bool,
+    /// Whether it has had a turn.
+    has_begun: bool,
 }
 
 impl<'p, 's> Search<'p, 's> {
@@ -176,7 +181,44 @@ impl<'p, 's> Search<'p, 's> {
             prover.want(claim);
         }
 
-        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new(), has_listed: false }
+        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new(), has_begun: false }
+    }
+
+    /// Tells the prover about the claims that are no longer wanted.
+    fn withdraw_decided(&mut self, tasks: &[Task<'_>], due: &[usize]) {
+        for (position, task) in tasks.iter().enumerate() {
+            if let Ok(claim) = self.view.position(task.id)
+                && due.binary_search(&position).is_err()
+                && self.decided.insert(claim)
+            {
+                self.prover.withdraw(claim, matches!(task.decision, None | Some(Ok(Decision::Proved(_)))));
+            }
+        }
+    }
+
+    /// Whether a diagnosis is worth its time before the final one. A time limit may end the check before that.
+    fn is_preview_wanted(&self, turn: &Turn<'_>) -> bool {
+        (self.problem.is_watched || turn.budget.deadline.is_some()) && !self.problem.tuning.has_conjectures
+    }
+
+    /// Surveys the invariants before any long attempt at them. Returns whether there is a diagnosis to show.
+    fn survey_early(&mut self, tasks: &mut [Task<'_>], due: &[usize], turn: &Turn<'_>) -> bool {
+        // Without any work, the turn would not begin.
+        if self.has_begun || !self.is_preview_wanted(turn) || turn.budget.work.left() < 2 {
+            return false;
+        }
+        self.withdraw_decided(tasks, due);
+        turn.budget.progress.enter(Phase::Proving);
+        let Some(outcomes) = self.prover.survey_early(turn.budget) else { return false };
+
+        self.note_steps(&outcomes);
+        let outcomes = Rc::new(outcomes);
+        for &position in due {
+            if let Ok(claim) = self.view.position(tasks[position].id) {
+                tasks[position].note(Obstacle::Clauses(outcomes.clone(), claim));
+            }
+        }
+        true
     }
 
     fn resume(
@@ -186,15 +228,7 @@ impl<'p, 's> Search<'p, 's> {
         turn: &Turn<'_>,
         numbers: &mut Numbers,
     ) -> Result<Vec<Attempt>, Ending> {
-        for (position, task) in tasks.iter().enumerate() {
-            if let Ok(claim) = self.view.position(task.id)
-                && due.binary_search(&position).is_err()
-                && self.decided.insert(claim)
-            {
-                self.prover.withdraw(claim, matches!(task.decision, None | Some(Ok(Decision::Proved(_)))));
-            }
-        }
-
+        self.withdraw_decided(tasks, due);
         turn.budget.progress.enter(Phase::Proving);
         let needs_diagnosis = self.view.guide.is_none() && !self.problem.tuning.has_conjectures;
         let searched = if needs_diagnosis {
@@ -220,7 +254,11 @@ impl<'p, 's> Search<'p, 's> {
 
     /// Takes a turn, and looks for the reasons why claims are still open.
     fn advance_and_diagnose(&mut self, turn: &Turn<'_>) -> Result<Searched, Bug> {
-        let mut searched = self.prover.advance_with_diagnosis(turn.budget)?;
+        let mut searched = if std::mem::replace(&mut self.has_begun, true) {
+            self.prover.advance(turn.budget)?
+        } else {
+            self.prover.advance_and_survey(Thoroughness::Brief, turn.budget)?
+        };
         let is_final = turn.is_last() || self.prover.is_exhausted();
         let is_second = turn.round == SECOND_DIAGNOSIS_ROUND;
 
@@ -230,41 +268,51 @@ impl<'p, 's> Search<'p, 's> {
         });
         let is_preview_due = is_second || has_open_deadlock && turn.round == DEADLOCK_DIAGNOSIS_ROUND;
 
-        // A time limit may end the check before the final diagnosis.
-        let is_preview_wanted = self.problem.is_watched || turn.budget.deadline.is_some();
         if is_final {
             searched = self.prover.diagnose(turn.budget)?;
-        } else if is_preview_due && is_preview_wanted {
+        } else if is_preview_due && self.is_preview_wanted(turn) {
             searched = self.prover.preview(turn.budget)?;
         }
 
-        let mut failing = Vec::new();
-        for (claim, outcome) in self.view.claims.iter().zip_eq(&searched.outcomes.outcomes) {
+        // The clauses that have been proved by now exclude some of the earlier counterexamples.
+        if is_second || is_final {
+            searched = self.prover.survey(turn.budget)?;
+        }
+        self.note_steps(&searched.outcomes);
+        Ok(searched)
+    }
+
+    /// Records the failing steps in the problem, and the properties whose steps no longer matter.
+    fn note_steps(&self, outcomes: &Outcomes) {
+        let name = |claim: usize| self.view.claims[claim].name;
+        let protocol = self.view.translation.protocol;
+        for (claim, outcome) in outcomes.outcomes.iter().enumerate() {
             match outcome {
-                Outcome::Unknown(_, Some(Diagnosis::NotInductive(found))) if found.step.is_some() => {
-                    failing.push(found.clone());
+                Outcome::Unknown(_, Some(Diagnosis::NotInductive(found)))
+                    if let Some(step) = found.step_name(protocol) =>
+                {
+                    self.problem.note_not_preserved(name(found.property), &step);
                 }
                 Outcome::Unknown(..) => {}
-                Outcome::Violated { .. } => self.problem.note_decided(claim.name),
+                Outcome::Violated { .. } => self.problem.note_decided(name(claim)),
                 Outcome::Proved(proof) => {
-                    for name in proved_claims(proof, &self.view.claims) {
-                        self.problem.note_decided(&name);
+                    for proved in proved_claims(proof, &self.view.claims) {
+                        self.problem.note_decided(&proved);
                     }
                 }
             }
         }
 
-        // Later turns have larger instances, in which further steps may fail.
-        if !failing.is_empty() && (!self.has_listed || is_second || is_final) {
-            failing.extend(self.prover.failing_steps(turn.budget));
-            self.has_listed = true;
+        let mut steps = Vec::new();
+        for found in &outcomes.survey.failing {
+            let step = found.step_name(protocol).expect("the counterexample has a step");
+            steps.push(SurveyedStep { invariant: name(found.property), step, fails: true });
         }
-        for found in failing {
-            let step =
-                found.step_name(self.view.translation.protocol).expect("the counterexample has a step");
-            self.problem.note_not_preserved(self.view.claims[found.property].name, &step);
+        for impasse in &outcomes.survey.undecided {
+            let Moment::Step(step) = &impasse.moment else { unreachable!("the obligation is about a step") };
+            steps.push(SurveyedStep { invariant: name(impasse.property), step: step.clone(), fails: false });
         }
-        Ok(searched)
+        self.problem.note_survey(steps);
     }
 
     /// Returns the result of a turn for one claim.

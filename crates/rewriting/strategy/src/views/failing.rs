@@ -12,7 +12,10 @@ use super::Problem;
 /// The record of a [`Problem`]. Steps are given by their names.
 #[derive(Default)]
 pub(super) struct Failures {
+    /// The steps of the diagnoses so far.
     steps: BTreeMap<PropertyId, BTreeSet<String>>,
+    /// The steps of the latest survey, each with whether it is known to fail.
+    surveyed: BTreeMap<PropertyId, BTreeMap<String, bool>>,
     /// The properties that have been proved or refuted. Their steps no longer matter.
     decided: BTreeSet<PropertyId>,
 }
@@ -24,6 +27,17 @@ pub struct FailingSteps {
     pub id: PropertyId,
     /// The names of the steps, with the actions in source order.
     pub steps: Vec<String>,
+    /// Likewise, the further steps for which a brief attempt has found neither a proof nor a counterexample.
+    pub undecided: Vec<String>,
+}
+
+/// A step that a survey has not proved to preserve an invariant.
+pub(crate) struct SurveyedStep<'a> {
+    /// The name of the invariant, or of `fault`.
+    pub(crate) invariant: &'a str,
+    pub(crate) step: String,
+    /// Whether it has a counterexample to induction, as for [`Problem::note_not_preserved`].
+    pub(crate) fails: bool,
 }
 
 impl Problem<'_> {
@@ -34,6 +48,17 @@ impl Problem<'_> {
     pub(crate) fn note_not_preserved(&self, invariant: &str, step: &str) {
         if let Some(id) = self.subject.find(invariant) {
             self.failures.borrow_mut().steps.entry(id).or_default().insert(step.to_owned());
+        }
+    }
+
+    /// Records the result of a survey of all invariants, in place of the last one.
+    pub(crate) fn note_survey<'a>(&self, steps: impl IntoIterator<Item = SurveyedStep<'a>>) {
+        let surveyed = &mut self.failures.borrow_mut().surveyed;
+        surveyed.clear();
+        for SurveyedStep { invariant, step, fails } in steps {
+            if let Some(id) = self.subject.find(invariant) {
+                *surveyed.entry(id).or_default().entry(step).or_default() |= fails;
+            }
         }
     }
 
@@ -54,12 +79,25 @@ impl Problem<'_> {
         for id in &found.decided {
             self.note_decided(name(id));
         }
+
+        let mut surveyed = Vec::new();
+        for (id, steps) in &found.surveyed {
+            let copy = |(step, fails): (&String, &bool)| SurveyedStep {
+                invariant: name(id),
+                step: step.clone(),
+                fails: *fails,
+            };
+            surveyed.extend(steps.iter().map(copy));
+        }
+        if !surveyed.is_empty() {
+            self.note_survey(surveyed);
+        }
     }
 
     /// Returns the failing steps for the result of the property `id`, in source order.
     ///
     /// Each of the `selected` properties gets its own. The first open invariant or deadlock among them also gets those of
-    /// the other invariants, so that no line is repeated. If there is none, `fault` gets them.
+    /// the other invariants and of `fault`, so that no line is repeated. If there is none, `fault` gets them.
     pub fn failing_steps(&self, id: PropertyId, selected: &[PropertyId]) -> Vec<FailingSteps> {
         let failures = self.failures.borrow();
         let is_open = |id: PropertyId| !failures.decided.contains(&id);
@@ -74,13 +112,28 @@ impl Problem<'_> {
 
         let mut listed = Vec::new();
         for other in (0..self.subject.properties.len()).map(PropertyId::new) {
-            let is_adopted = is_adopting && is_condition(other) && !selected.contains(&other);
-            if (other == id || is_adopted)
-                && is_open(other)
-                && let Some(steps) = failures.steps.get(&other)
-            {
-                let steps = steps.iter().cloned().sorted_by_key(position).collect();
-                listed.push(FailingSteps { id: other, steps });
+            let is_adopted = is_adopting && !selected.contains(&other);
+            if other != id && !is_adopted || !is_open(other) {
+                continue;
+            }
+
+            let mut failing = failures.steps.get(&other).cloned().unwrap_or_default();
+            let mut undecided = Vec::new();
+            for (step, fails) in failures.surveyed.get(&other).into_iter().flatten() {
+                if *fails {
+                    failing.insert(step.clone());
+                } else if !failing.contains(step) {
+                    undecided.push(step.clone());
+                }
+            }
+
+            if !failing.is_empty() || !undecided.is_empty() {
+                undecided.sort_by_key(position);
+                listed.push(FailingSteps {
+                    id: other,
+                    steps: failing.into_iter().sorted_by_key(position).collect(),
+                    undecided,
+                });
             }
         }
         listed

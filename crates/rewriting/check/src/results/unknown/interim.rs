@@ -62,21 +62,23 @@ impl<'a> Interim<'a> {
         budget: &Budget,
     ) -> Option<CheckResult> {
         let model = self.model;
-        let activity = Unknown::new(Reason::Interrupted, "searching for a proof");
         let is_premise = !self.selected.contains(&task.id);
         let subject = if is_premise { selected.iter().find(|other| other.is_proved())? } else { task };
-        let mut result = model.result(subject.property, subject.goal, activity.into());
+        let mut result = model.result(subject.property, subject.goal, activity().into());
         if is_premise {
             result.remarks.push(
                 "the property holds up to the first runtime error, but `fault` is still open".to_owned(),
             );
         }
 
-        let obstacles = telling_obstacles(model, problem, task);
-        let (origin, obstacle) =
-            obstacles.into_iter().find_map(|obstacle| diagnosed(problem, obstacle, &mut result, budget))?;
-        let finding = finding(obstacle);
-        let failing = problem.failing_steps(task.id, self.selected);
+        let mut obstacles = telling_obstacles(model, problem, task).into_iter();
+        let diagnosis = obstacles.find_map(|obstacle| diagnosed(problem, obstacle, &mut result, budget));
+        let finding = diagnosis.and_then(|(_, obstacle)| finding(obstacle));
+        let mut failing = problem.failing_steps(task.id, self.selected);
+        if is_premise && selected.iter().any(|other| other.decision.is_none()) {
+            // An open property lists them.
+            failing.retain(|failing| failing.id == task.id);
+        }
 
         let shown = self.shown.entry(task.id).or_default();
         let stage = stage(task);
@@ -87,11 +89,14 @@ impl<'a> Interim<'a> {
         *shown = Shown { failing, finding, stage };
 
         result.details.extend(induction::failing_steps(model, &shown.failing));
-        match obstacle {
-            Obstacle::Ranking(monitor, gap) => {
+        match diagnosis {
+            Some((_, Obstacle::Ranking(monitor, gap))) => {
                 add_gap(model, monitor, gap, &mut result, budget);
             }
-            _ => add_obstacle(model, origin, task, obstacle, &mut result, &mut Evidence::default(), budget),
+            Some((origin, obstacle)) => {
+                add_obstacle(model, origin, task, obstacle, &mut result, &mut Evidence::default(), budget);
+            }
+            None => {}
         }
 
         // Only the details of an interim result are shown.
@@ -99,6 +104,19 @@ impl<'a> Interim<'a> {
         result.details.extend(result.remarks.drain(..).map(|remark| Detail::new("note", remark)));
         Some(result)
     }
+
+    /// Returns the empty interim result that withdraws the diagnosis of a decided task, if it had one. Its verdict may still have
+    /// to wait for `fault`.
+    pub(crate) fn withdraw(&mut self, task: &Task<'_>) -> Option<CheckResult> {
+        let shown = self.shown.remove(&task.id)?;
+        let had_diagnosis =
+            self.selected.contains(&task.id) && (shown.finding.is_some() || !shown.failing.is_empty());
+        had_diagnosis.then(|| self.model.result(task.property, task.goal, activity().into()))
+    }
+}
+
+fn activity() -> Unknown {
+    Unknown::new(Reason::Interrupted, "searching for a proof")
 }
 
 /// Returns a number that grows whenever the gap in a ranking is worth another description.

@@ -4,13 +4,10 @@
 //! possible, it also satisfies all small clauses that the samples suggest: it then shows what inference cannot find. The solver works on the
 //! theory, so the reference semantics confirms each counterexample.
 //!
-//! It also lists all steps that fail to preserve the invariants as they are written, as `ivy_check` does.
-//!
 //! For Ivy's minimal counterexamples, see Padon, McMillan, Panda, Sagiv and Shoham (PLDI 2016).
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
-use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::State;
@@ -18,18 +15,18 @@ use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
-use super::Failure;
+use super::finite::Finite;
 use super::infer::{Encoded, Prover};
 use super::views::{Template, Views};
-use super::{Claim, ObligationKind, Source};
+use super::{Claim, Claims, Endings, Failure, Source};
 use crate::defined::is_defined;
-use crate::sat::Lit;
+use crate::samples::Sampled;
 use crate::search::{Ending, Search};
 
 /// The number of models of one instance that the reference semantics may reject.
-const MAX_TRIES: usize = 8;
+pub(super) const MAX_TRIES: usize = 8;
 /// The number of conflicts of the solver in one instance.
-const MAX_CONFLICTS: usize = 300;
+pub(super) const MAX_CONFLICTS: usize = 300;
 /// The work for the search with candidates of one width.
 const WORK: u64 = 4_000_000;
 /// The same for a deadlock, which has only one such search.
@@ -164,7 +161,7 @@ impl Prover<'_, '_> {
     }
 
     /// Returns a smallest counterexample to the property, or else to an invariant that prevents one.
-    pub(super) fn nearest_counterexample(
+    fn nearest_counterexample(
         &mut self,
         position: usize,
         width: Option<usize>,
@@ -240,182 +237,79 @@ impl Prover<'_, '_> {
                 break;
             } else if width.is_some() && self.exclude(encoded)? {
                 continue;
-            } else if let Some(confirmed) =
-                self.confirmed(&self.encoded[encoded], property)?.into_iter().next()
-            {
-                return Ok(Some(confirmed));
+            }
+
+            let Encoded { instance, finite } = &mut self.encoded[encoded];
+            let sampled = &self.search.samples.instances[*instance];
+            let found = confirmed(self.search, self.endings, self.claims, sampled, finite, property)?;
+            if let Some(first) = found.into_iter().next() {
+                return Ok(Some(first));
             }
 
             // The reference semantics has not confirmed this model, so the next one must differ.
-            let Encoded { instance, finite } = &mut self.encoded[encoded];
-            spurious.push(finite.another_state(&self.search.samples.instances[*instance]));
+            spurious.push(finite.another_state(sampled));
         }
 
         Ok(None)
     }
+}
 
-    /// Adds a counterexample to `found` for each step that does not preserve an open invariant, or that may have a fault.
-    /// The smallest instances come first, in case the allowance ends.
-    pub(super) fn find_failing_steps(&mut self, found: &mut Vec<Counterexample>) -> Result<(), Stop> {
-        for (encoded, claim) in (0..self.encoded.len()).cartesian_product(0..self.claims.all.len()) {
-            let Claim { source, obligations, .. } = &self.claims.all[claim];
-            match *source {
-                Source::Property(property) if Ending::is_open(self.endings[property].as_ref()) => {
-                    self.find_violating_steps(encoded, property, claim, found)?;
-                }
-                Source::Error(property)
-                    if matches!(self.search.properties[property].source, SafetyGoal::Fault) =>
-                {
-                    for (kind, _) in obligations.clone() {
-                        let ObligationKind::Error(_, case) = kind else {
-                            unreachable!("the claim is no lemma")
-                        };
-                        self.find_faulty_steps(encoded, property, claim, &case, found)?;
-                    }
-                }
-                _ => {}
-            }
-        }
-        Ok(())
-    }
+/// Returns the counterexamples to a `property` that the reference semantics has in the state of the last model of an instance:
+/// at most one for each action or interaction.
+pub(super) fn confirmed(
+    search: &Search<'_>,
+    endings: &Endings,
+    claims: &Claims,
+    sampled: &Sampled,
+    finite: &Finite,
+    property: usize,
+) -> Result<Vec<Counterexample>, Stop> {
+    let Search { samples, effort, properties, .. } = search;
+    let instance = sampled.instance(samples.translation, effort)?;
+    let interpreter = Interpreter::new(&instance, &effort.budget);
+    let state = interpreter.spread(&sampled.concrete(&instance, &finite.assignment(sampled, Time::Before)));
 
-    /// Solves for a step that violates a claim in one instance, each time without the steps that have been found.
-    fn find_violating_steps(
-        &mut self,
-        encoded: usize,
-        property: usize,
-        claim: usize,
-        found: &mut Vec<Counterexample>,
-    ) -> Result<(), Stop> {
-        let protocol = self.search.samples.translation.protocol;
-        let mut assumptions = self.written_assumptions(encoded, claim, Failure::After(None))?;
-        let mut steps = Vec::new();
-        for (kind, _) in &self.claims.all[claim].obligations {
-            if let ObligationKind::Step(step) = kind {
-                steps.push(*step);
-            }
-        }
-
-        let mut tries = 0;
-        while tries < MAX_TRIES {
-            let own = found.iter().filter(|known| known.property == property);
-            let names = own.filter_map(|known| known.step_name(protocol)).collect_vec();
-            steps.retain(|step| !names.contains(&self.search.theory.steps[*step].name));
-
-            let finite = &mut self.encoded[encoded].finite;
-            let is_taken = finite.sat.junction(false, steps.iter().map(|step| finite.steps[*step]).collect());
-            let query = [&assumptions[..], &[is_taken]].concat();
-            if finite.sat.solve(&query, MAX_CONFLICTS, &self.search.effort)? != Some(true) {
-                break;
-            }
-
-            let confirmed = self.confirmed(&self.encoded[encoded], property)?;
-            let Encoded { instance, finite } = &mut self.encoded[encoded];
-            if confirmed.is_empty() {
-                tries += 1;
-                assumptions.push(finite.another_state(&self.search.samples.instances[*instance]));
-            } else {
-                steps.retain(|step| !finite.sat.holds(finite.steps[*step]));
-                found.extend(confirmed);
-            }
-        }
-        Ok(())
-    }
-
-    /// Solves for a state of one instance in which one `case` of `fault` holds.
-    fn find_faulty_steps(
-        &mut self,
-        encoded: usize,
-        property: usize,
-        claim: usize,
-        case: &Formula,
-        found: &mut Vec<Counterexample>,
-    ) -> Result<(), Stop> {
-        let mut assumptions = self.written_assumptions(encoded, claim, Failure::Allowed)?;
-        let Encoded { instance, finite } = &mut self.encoded[encoded];
-        assumptions.push(finite.encode(self.search.setting(*instance), case, Time::Before)?);
-
-        for _ in 0..MAX_TRIES {
-            let sat = &mut self.encoded[encoded].finite.sat;
-            if sat.solve(&assumptions, MAX_CONFLICTS, &self.search.effort)? != Some(true) {
-                break;
-            }
-
-            let confirmed = self.confirmed(&self.encoded[encoded], property)?;
-            if !confirmed.is_empty() {
-                found.extend(confirmed);
-                break;
-            }
-            let Encoded { instance, finite } = &mut self.encoded[encoded];
-            assumptions.push(finite.another_state(&self.search.samples.instances[*instance]));
-        }
-        Ok(())
-    }
-
-    /// Returns the assumptions for a counterexample to a claim in one instance, without any candidate.
-    fn written_assumptions(
-        &mut self,
-        encoded: usize,
-        claim: usize,
-        failure: Failure,
-    ) -> Result<Vec<Lit>, Stop> {
-        let lemmas = self.assumed(None);
-        let Encoded { instance, finite } = &mut self.encoded[encoded];
-        self.claims.assumptions(finite, self.search.setting(*instance), claim, failure, &lemmas)
-    }
-
-    /// Returns the counterexamples that the reference semantics has in the state of the last model of an instance: at most
-    /// one for each action or interaction.
-    fn confirmed(&self, encoded: &Encoded, property: usize) -> Result<Vec<Counterexample>, Stop> {
-        let Search { samples, effort, properties, .. } = &*self.search;
-        let sampled = &samples.instances[encoded.instance];
-        let instance = sampled.instance(samples.translation, effort)?;
-        let interpreter = Interpreter::new(&instance, &effort.budget);
-        let state = interpreter
-            .spread(&sampled.concrete(&instance, &encoded.finite.assignment(sampled, Time::Before)));
-
-        // The theory may overapproximate the model, so the assumed invariants are evaluated again.
-        let violates = |error, state: &State| interpreter.holds(error, state).map(|holds| holds != Ok(false));
-        for (assumed, ending) in properties.iter().zip(self.endings.iter()) {
-            if let SafetyGoal::Condition(error) = assumed.source
-                && assumed.is_invariant()
-                && !matches!(ending, Some(Ending::Violated(_)))
-                && violates(error, &state)?
-            {
-                return Ok(Vec::new());
-            }
-        }
-
-        let has_candidate = self.claims.lemmas().any(|(_, lemma)| lemma.property().is_none());
-        let satisfies_inferred = has_candidate || !self.claims.clauses.is_empty();
-        let tree = sampled.net.tree();
-        let with = |step| Counterexample {
-            property,
-            tree: tree.clone(),
-            state: state.clone(),
-            step,
-            satisfies_inferred,
-        };
-        if let (SafetyGoal::Condition(error), true) =
-            (properties[property].source, !properties[property].is_invariant())
+    // The theory may overapproximate the model, so the assumed invariants are evaluated again.
+    let violates = |error, state: &State| interpreter.holds(error, state).map(|holds| holds != Ok(false));
+    for (assumed, ending) in properties.iter().zip(endings) {
+        if let SafetyGoal::Condition(error) = assumed.source
+            && assumed.is_invariant()
+            && !matches!(ending, Some(Ending::Violated(_)))
+            && violates(error, &state)?
         {
-            return Ok(Vec::from_iter(violates(error, &state)?.then(|| with(None))));
+            return Ok(Vec::new());
         }
-
-        let mut found = Vec::new();
-        let mut origins = Vec::new();
-        for step in interpreter.steps(&state, &interpreter.known(&state))? {
-            let is_violation = match (properties[property].source, &step.target) {
-                _ if origins.contains(&step.origin) => false,
-                (SafetyGoal::Condition(error), Ok(target)) => violates(error, target)?,
-                (SafetyGoal::Condition(_), Err(_)) => false,
-                (SafetyGoal::Fault, target) => target.is_err(),
-            };
-            if is_violation {
-                origins.push(step.origin);
-                found.push(with(Some(step)));
-            }
-        }
-        Ok(found)
     }
+
+    let has_candidate = claims.lemmas().any(|(_, lemma)| lemma.property().is_none());
+    let satisfies_inferred = has_candidate || !claims.clauses.is_empty();
+    let tree = sampled.net.tree();
+    let with = |step| Counterexample {
+        property,
+        tree: tree.clone(),
+        state: state.clone(),
+        step,
+        satisfies_inferred,
+    };
+    if let (SafetyGoal::Condition(error), true) =
+        (properties[property].source, !properties[property].is_invariant())
+    {
+        return Ok(Vec::from_iter(violates(error, &state)?.then(|| with(None))));
+    }
+
+    let mut found = Vec::new();
+    let mut origins = Vec::new();
+    for step in interpreter.steps(&state, &interpreter.known(&state))? {
+        let is_violation = match (properties[property].source, &step.target) {
+            _ if origins.contains(&step.origin) => false,
+            (SafetyGoal::Condition(error), Ok(target)) => violates(error, target)?,
+            (SafetyGoal::Condition(_), Err(_)) => false,
+            (SafetyGoal::Fault, target) => target.is_err(),
+        };
+        if is_violation {
+            origins.push(step.origin);
+            found.push(with(Some(step)));
+        }
+    }
+    Ok(found)
 }

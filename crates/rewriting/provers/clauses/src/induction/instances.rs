@@ -212,6 +212,11 @@ fn raised(theory: &Theory, sizes: &[usize], least: i64) -> Sizes {
     sizes.to_vec()
 }
 
+/// Returns sizes near the `wanted` ones that the assumptions allow, and with which an instance can be sampled.
+pub(super) fn fitted(theory: &Theory, wanted: &[usize]) -> Sizes {
+    shrunk(raised(theory, wanted, 0))
+}
+
 /// Takes components from the largest types until an instance can be sampled.
 fn shrunk(mut sizes: Sizes) -> Sizes {
     while sizes.iter().sum::<usize>() > MAX_ELEMENTS

@@ -9,10 +9,10 @@ use crate::search::Search;
 impl Claims {
     /// Logs the `outcome` of an obligation in some `attempt`. The level is higher if a property has just been dropped, or
     /// if no other obligation has taken as much `work`.
-    pub(super) fn log(&self, search: &mut Search<'_>, attempt: &str, task: Task, outcome: &str, work: u64) {
+    pub(super) fn log(&self, search: &Search<'_>, attempt: &str, task: Task, outcome: &str, work: u64) {
         let work = work / UNITS_PER_CHECK;
-        let is_record = work > search.most_work;
-        search.most_work = search.most_work.max(work);
+        let is_record = work > search.most_work.get();
+        search.most_work.set(search.most_work.get().max(work));
 
         let claim = &self.all[task.claim];
         let has_lost_property = claim.is_dropped && claim.property().is_some();

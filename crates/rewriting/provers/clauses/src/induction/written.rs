@@ -3,21 +3,40 @@
 //! Most sets of invariants are not inductive, and must reach the search at little cost. So the first pass ends at the
 //! first wanted invariant that fails. A later pass proves all that does not depend on the failures, and may
 //! assume the clauses that the search has proved by then. `attempts` works on one obligation.
+//!
+//! With several invariants, the first pass begins with a `survey`, which makes only brief attempts. The same survey, continued
+//! on a copy, lists all failing steps for the user.
 
 mod attempts;
+mod survey;
 
 use attempts::{Attempts, Ended, Instances, Persistence};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
+use survey::{Scope, Surveyor};
 
-use super::counterexample::{Impasse, Moment};
+use super::counterexample::{Counterexample, Impasse, Moment};
 use super::{Claims, Endings, ObligationKind, Task};
 use crate::Depth;
 use crate::journal::AS_WRITTEN;
 use crate::print::Printer;
 use crate::refute::Sketch;
+use crate::samples::Sampled;
 use crate::search::{Ending, Search};
 use crate::tuning::as_written::{MAX_WASTED, MAX_WASTED_FOR_LONG, MAX_WASTED_IF_BROAD};
+
+/// The obligations of the invariants as they are written, and of `fault`, that brief attempts have not proved.
+#[derive(Clone, Debug, Default)]
+pub struct Survey {
+    /// A counterexample to induction for each property and step that has one.
+    pub failing: Vec<Counterexample>,
+    /// The obligations about steps that have neither a proof nor a counterexample.
+    pub undecided: Vec<Impasse>,
+    /// For each wanted property, its own counterexample, or else one to an invariant that it relies on.
+    pub(crate) causes: Vec<Option<Counterexample>>,
+    /// Whether each obligation has had its attempts.
+    pub(crate) is_complete: bool,
+}
 
 /// The state of the proofs as written.
 pub(crate) struct Written {
@@ -27,6 +46,8 @@ pub(crate) struct Written {
     abandoned: Vec<(Task, Impasse)>,
     /// The obligation that has prevented the proof of each property.
     impasses: Vec<Option<Impasse>>,
+    /// The obligation for which the survey has found a counterexample, until the first pass has taken note.
+    failing: Option<Task>,
     wasted: u64,
 }
 
@@ -37,6 +58,7 @@ impl Written {
             instances: Instances::default(),
             abandoned: Vec::new(),
             impasses: vec![None; endings.len()],
+            failing: None,
             wasted: 0,
         }
     }
@@ -49,6 +71,46 @@ impl Written {
     /// Whether the last pass has given up an obligation that has no known counterexample.
     pub(crate) fn may_be_inductive(&self) -> bool {
         !self.abandoned.is_empty()
+    }
+
+    /// Begins the first pass with brief attempts at all obligations that the wanted invariants need. Returns whether these have
+    /// sufficed.
+    pub(crate) fn check_briefly(&mut self, search: &Search<'_>, endings: &Endings) -> Result<bool, Stop> {
+        self.catch_up(search, endings);
+        let mut surveyor =
+            Surveyor::new(search, endings, &mut self.claims, &search.samples.instances, Scope::Needed);
+
+        // Each attempt has its own limit.
+        search.effort.allow(u64::MAX);
+        let ended = search.effort.unless_spent(surveyor.run())?;
+        self.failing = surveyor.failing.first().copied();
+        Ok(ended.is_some() && surveyor.failing.is_empty() && surveyor.undecided.is_empty())
+    }
+
+    /// Checks all open obligations within the allowance, also in the `sampled` instances. It works on a copy, so it has no effect on
+    /// later passes.
+    pub(crate) fn survey(&self, search: &Search<'_>, endings: &Endings, sampled: &[Sampled]) -> Survey {
+        let mut copy = Written { claims: self.claims.copy(), ..Written::new(search, endings) };
+        copy.catch_up(search, endings);
+
+        // A limit only shortens the lists.
+        let mut surveyor = Surveyor::new(search, endings, &mut copy.claims, sampled, Scope::All);
+        let is_complete = surveyor.run().is_ok();
+        let Surveyor { found, mut undecided, .. } = surveyor;
+
+        let mut causes = vec![None; endings.len()];
+        for root in
+            copy.claims.roots().filter(|root| !search.properties[copy.property(*root)].goal.is_deadlock)
+        {
+            let support = copy.claims.support([root]).into_iter().map(|claim| copy.property(claim));
+            let mut suspects = [copy.property(root)].into_iter().chain(support);
+            causes[copy.property(root)] =
+                suspects.find_map(|suspect| found.iter().find(|it| it.property == suspect)).cloned();
+        }
+
+        undecided.retain(|task| matches!(copy.claims.kind(*task), ObligationKind::Step(_)));
+        let undecided = undecided.into_iter().map(|task| copy.describe(search, task, None)).collect();
+        Survey { failing: found, undecided, causes, is_complete }
     }
 
     /// Proves the wanted invariants that are inductive together with some of the others, and the properties that these
@@ -71,8 +133,18 @@ impl Written {
             self.wasted = 0;
         }
 
+        if let Some(task) = self.failing.take() {
+            self.give_up(search, task, None);
+        }
+
         // An abandoned lemma is probably true, so the others may still assume it. That finds the real obstacles.
         loop {
+            let has_failed =
+                !self.abandoned.is_empty() || invariants.iter().any(|root| self.claims.all[*root].is_dropped);
+            if has_failed && !is_last && !has_obligations {
+                return Ok(());
+            }
+
             // The backward search is no substitute for an induction along links, so its lemmas are needed too.
             let is_needed = |root: &usize| invariants.contains(root) || self.claims.all[*root].uses_links();
             let needed = self.next_task(self.claims.roots().filter(is_needed));
@@ -87,10 +159,7 @@ impl Written {
                     Persistence::Moderate
                 };
             self.work_on(search, task, persistence)?;
-
-            let has_failed =
-                !self.abandoned.is_empty() || invariants.iter().any(|root| self.claims.all[*root].is_dropped);
-            if has_failed && !is_last && !has_obligations || search.effort.is_at_ceiling() {
+            if search.effort.is_at_ceiling() {
                 return Ok(());
             }
         }
@@ -157,14 +226,18 @@ impl Written {
             return Ok(());
         }
 
-        let impasse = self.describe(search, task, sketch.as_ref());
         if ended == Ended::Undecided && persistence != Persistence::Brief {
-            self.abandoned.push((task, impasse));
+            self.abandoned.push((task, self.describe(search, task, sketch.as_ref())));
         } else {
-            self.blame(task, &impasse);
-            self.claims.drop(task.claim);
+            self.give_up(search, task, sketch.as_ref());
         }
         Ok(())
+    }
+
+    /// Drops the claim of a failed obligation.
+    fn give_up(&mut self, search: &Search<'_>, task: Task, sketch: Option<&Sketch>) {
+        self.blame(task, &self.describe(search, task, sketch));
+        self.claims.drop(task.claim);
     }
 
     fn drop_abandoned(&mut self) {

@@ -16,9 +16,10 @@ use paramcheck_rewriting_automata::outcome::{self, NoExplorer};
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
-use paramcheck_rewriting_clauses::induction::Counterexample;
 use paramcheck_rewriting_clauses::print::Printer;
-use paramcheck_rewriting_clauses::{Depth, DirectEngine, Options, Outcome, Outcomes, Prover, Start};
+use paramcheck_rewriting_clauses::{
+    Depth, DirectEngine, Options, Outcome, Outcomes, Prover, Start, Thoroughness,
+};
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, NONE, Values};
 use paramcheck_rewriting_logic::links::Abstraction;
@@ -167,11 +168,20 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    /// Like [`ClauseProver::advance`], followed by [`Prover::diagnose_as_written`].
-    pub(crate) fn advance_with_diagnosis(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+    /// Like [`ClauseProver::advance`], followed by a [survey](Prover::survey).
+    pub(crate) fn advance_and_survey(
+        &mut self,
+        thoroughness: Thoroughness,
+        budget: &Budget,
+    ) -> Result<Searched, Bug> {
         let _ = self.prover.advance(budget);
-        let _ = self.prover.diagnose_as_written(budget);
+        self.prover.survey(thoroughness, budget);
         self.results(budget)
+    }
+
+    /// Returns the results after [`Prover::survey_early`], if that has surveyed the invariants.
+    pub(crate) fn survey_early(&mut self, budget: &Budget) -> Option<Outcomes> {
+        (self.prover.survey_early(budget) == Ok(true)).then(|| self.prover.outcomes())
     }
 
     /// Like [`ClauseProver::advance`], but there are no certificates until all wanted claims are proved. So these share all
@@ -203,9 +213,10 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    /// See [`Prover::failing_steps`].
-    pub(crate) fn failing_steps(&mut self, budget: &Budget) -> Vec<Counterexample> {
-        self.prover.failing_steps(budget)
+    /// Returns the results after a full [survey](Prover::survey).
+    pub(crate) fn survey(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        self.prover.survey(Thoroughness::Full, budget);
+        self.results(budget)
     }
 
     fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {

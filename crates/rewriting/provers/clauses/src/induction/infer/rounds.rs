@@ -18,9 +18,7 @@ use crate::cube::{Pattern, is_link, is_value_sort};
 use crate::defined::is_defined;
 use crate::induction::topology::topology_relations;
 use crate::induction::views::{Template, Views};
-use crate::induction::{
-    Claims, Counterexample, Diagnosis, Endings, Source, Task, atoms, comparisons, instances,
-};
+use crate::induction::{Claims, Diagnosis, Endings, Source, Task, atoms, comparisons, instances};
 use crate::journal::{INFERENCE, Journal};
 use crate::samples::Samples;
 use crate::search::{Ending, Search};
@@ -131,7 +129,7 @@ impl<'a> Inferrer<'a> {
     }
 
     /// Like [`Inferrer::new`], with other samples than those of `search`.
-    pub(crate) fn with_samples(mut samples: Samples<'a>, search: &Search<'a>, endings: &Endings) -> Self {
+    fn with_samples(mut samples: Samples<'a>, search: &Search<'a>, endings: &Endings) -> Self {
         samples.forget_abstract_samples();
         Inferrer {
             samples,
@@ -236,46 +234,6 @@ impl<'a> Inferrer<'a> {
         self.with_prover(search, endings, |prover| {
             prover.encode_with_half()?;
             prover.diagnoses()
-        })
-    }
-
-    /// Adds a counterexample to `found` for each step that fails in a sampled instance, given the invariants as written.
-    ///
-    /// # Errors
-    /// The allowance or the budget is exhausted.
-    pub(crate) fn find_failing_steps(
-        mut self,
-        search: &mut Search<'a>,
-        endings: &mut Endings,
-        found: &mut Vec<Counterexample>,
-    ) -> Result<(), Stop> {
-        self.with_prover(search, endings, |prover| {
-            prover.encode_with_half()?;
-            prover.find_failing_steps(found)
-        })
-    }
-
-    /// Fills in the missing `diagnoses` of wanted properties that have a counterexample to induction in a sampled instance.
-    /// Unlike [`Inferrer::diagnose`], it adds no candidate, and leaves the theory as it is.
-    ///
-    /// # Errors
-    /// The allowance or the budget is exhausted.
-    pub(crate) fn diagnose_as_written(
-        mut self,
-        search: &mut Search<'a>,
-        endings: &mut Endings,
-        diagnoses: &mut [Option<Diagnosis>],
-    ) -> Result<(), Stop> {
-        self.with_prover(search, endings, |prover| {
-            prover.encode_with_half()?;
-            for position in prover.search.wanted(prover.endings).into_iter().take(MAX_DIAGNOSES) {
-                // Almost any model has an unreachable deadlock that inference excludes.
-                if diagnoses[position].is_none() && !prover.search.properties[position].goal.is_deadlock {
-                    diagnoses[position] =
-                        prover.nearest_counterexample(position, None)?.map(Diagnosis::NotInductive);
-                }
-            }
-            Ok(())
         })
     }
 }
