@@ -3,9 +3,12 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof, Status};
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_smt::{self as smt, Export, Gap, NotValidated};
 use paramcheck_rewriting_strategy::task::SmtGap;
 use paramcheck_rewriting_strategy::views::Problem;
+use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_text::reading::excerpt;
 
 use super::induction::{self, NamedGoal};
 use crate::model::{RewritingModel, words};
@@ -15,6 +18,10 @@ const STEPS: usize = 12;
 
 /// The advice where no program can be started.
 const NO_HOST: &str = "a proof may need Z3, which cannot run here; use the command line, with Z3 installed";
+
+/// The advice for a sum with a condition that Z3 has not handled.
+const SEPARATE_SUMMANDS: &str =
+    "keep the elements that satisfy the condition in a set of their own, and sum over that";
 
 /// The method of a proof by Z3.
 pub(crate) fn proof() -> Proof {
@@ -125,10 +132,61 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
             let impasse = Impasse { property, moment, arguments: Vec::new(), state: Vec::new() };
             result.remarks.push("Z3 has found no proof".to_owned());
             result.details.push(induction::impasse_detail(name, &impasse));
+
+            if let (Moment::Step(_), Some(detail)) = (&impasse.moment, conditional_sums(model)) {
+                result.details.push(detail);
+                result.advice.push(Advice { text: SEPARATE_SUMMANDS.to_owned(), command: Vec::new() });
+                return;
+            }
             Diagnosis::GaveUp(impasse)
         }
     };
     result.advice.push(Advice { text: induction::advice(&diagnosis).to_owned(), command: Vec::new() });
+}
+
+/// Lists the sums in invariants whose summands have a computed condition, if there are any.
+///
+/// The sum axiom relates two sums by the summands in which they differ. It does not say which those are, if one step may change
+/// the condition of any of them.
+fn conditional_sums(model: &RewritingModel) -> Option<Detail> {
+    let mut lines = Vec::new();
+    let subject = model.subject();
+    for (property, goal) in subject.properties.iter().zip(subject.goals) {
+        let mut found = None;
+        for condition in goal.conditions() {
+            condition.visit(&mut |part| {
+                if found.is_none() && is_conditional_sum(part) {
+                    found = Some(part.span);
+                }
+            });
+        }
+        if let Some(span) = found {
+            lines.push(format!(
+                "`{}` in `{}`",
+                excerpt(Rewriting, &model.core.source.text, span),
+                property.name
+            ));
+        }
+    }
+    (!lines.is_empty()).then(|| {
+        Detail::new(
+            "z3",
+            format!("Z3 often fails on a sum with a condition, such as {}", words::listed(&lines)),
+        )
+    })
+}
+
+fn is_conditional_sum(expression: &Expr) -> bool {
+    let ExprKind::Sum(_, summand) = &expression.kind else { return false };
+
+    // A sum over a set tests one flag.
+    let mut is_conditional = false;
+    summand.visit(&mut |part| {
+        if let ExprKind::If(parts) = &part.kind {
+            is_conditional |= !matches!(parts[0].kind, ExprKind::Read(_) | ExprKind::Member(_));
+        }
+    });
+    is_conditional && !expression.is_count()
 }
 
 /// Evaluates the export in sampled steps, if the model has unbounded types or one of the `results` rests on Z3. Returns
