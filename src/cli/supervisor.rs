@@ -442,7 +442,7 @@ fn end(stop: Stop, printing: Duration) -> ! {
         exit(without_results)
     });
     let mut output = io::stdout().lock();
-    let _no_more_progress = progress::erase();
+    let _no_more_progress = progress::keep_diagnoses();
     let printed = match &*lock(&EPILOGUE) {
         Some(epilogue) => epilogue(stop),
         None => {

@@ -1,19 +1,21 @@
-//! The progress line on standard error.
+//! The progress line on standard error, and the current diagnoses above it.
 //!
-//! It is drawn on its own thread, because a terminal may block and the supervisor must not. The total amount
-//! of work is unknown, so the line shows a phase and a count instead of a bar.
+//! They are drawn on their own thread, because a terminal may block and the supervisor must not. The total amount
+//! of work is unknown, so the line shows a phase and a count instead of a bar. The whole region is erased before anything
+//! else is printed, so it has to fit on the screen.
 
 use std::collections::BTreeSet;
 use std::io::{self, StderrLock, Write};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, Once};
 use std::time::{Duration, Instant};
 use std::{slice, thread};
 
 use paramcheck_base::limits::{Phase, Progress};
 use paramcheck_driver::text;
-use paramcheck_interface::{CheckResult, Status};
+use paramcheck_interface::{CheckResult, Detail, Status};
 use paramcheck_text::printable::{self, Color};
+use terminal_size::{Height, Width};
+use unicode_width::UnicodeWidthChar;
 
 use super::{PROGRESS, lock};
 
@@ -27,6 +29,10 @@ const DEBUG_NOTICE: &str =
     "note: this build is not optimized; `cargo install --locked --path .` gives the fast program";
 /// Moves to the start of the line and clears it.
 const CLEAR: &str = "\r\x1b[K";
+/// The size of a terminal that reports none.
+const DEFAULT_SCREEN: Screen = Screen { columns: 80, rows: 24 };
+/// The last line of the diagnoses, if the screen has no room for all.
+const MORE: &str = "  … Ctrl-C stops, and prints the rest";
 
 /// The task that the line describes.
 struct Task {
@@ -34,18 +40,25 @@ struct Task {
     begin: Instant,
 }
 
-/// An interim result that is still to be printed, above the line.
+/// The interim result of a property.
 struct Note {
     property: String,
     header: String,
-    details: Vec<String>,
+    details: Vec<Detail>,
 }
 
+/// The size of a terminal, in characters.
+#[derive(Clone, Copy)]
+pub(super) struct Screen {
+    pub(super) columns: usize,
+    pub(super) rows: usize,
+}
+
+/// The current diagnoses, in the order in which their properties first had one.
 static NOTES: Mutex<Vec<Note>> = Mutex::new(Vec::new());
-/// The headers and the details that have been printed.
-static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 static TASK: Mutex<Option<Task>> = Mutex::new(None);
-static IS_DRAWN: AtomicBool = AtomicBool::new(false);
+/// The lines above the progress line, if that is on the screen.
+static DRAWN: Mutex<Option<Vec<String>>> = Mutex::new(None);
 
 /// Shows the progress of the work that starts now, until [`hide`] is called.
 pub(in crate::cli) fn show(title: &str) {
@@ -60,45 +73,80 @@ pub(in crate::cli) fn show(title: &str) {
 pub(in crate::cli) fn hide() {
     *lock(&TASK) = None;
     lock(&NOTES).clear();
-    lock(&PRINTED).clear();
     drop(erase());
 }
 
-/// Prints an interim result when the line is next drawn, so a check that ends at once prints none. It replaces an
-/// earlier one that is still waiting.
+/// Shows an interim result in place of the last one for its property.
 pub(in crate::cli) fn note(result: &CheckResult) {
     let Status::Unknown { unknown } = &result.status else {
         unreachable!("an interim result has no verdict")
     };
     let property = result.property.name.clone();
     let header = format!("  checking  {property}: {} (Ctrl-C stops)\n", unknown.text);
-    let style = &text::Style::default();
-    let details = result.details.iter().map(|detail| text::details(slice::from_ref(detail), style)).collect();
+    let note = Note { property, header, details: result.details.clone() };
 
-    withdraw_note(&property);
-    lock(&NOTES).push(Note { property, header, details });
+    let mut notes = lock(&NOTES);
+    match notes.iter_mut().find(|old| old.property == note.property) {
+        Some(old) => *old = note,
+        None => notes.push(note),
+    }
 }
 
-/// Forgets the interim result of a property that has its verdict.
+/// Removes the interim result of a property that has its verdict.
 pub(in crate::cli) fn withdraw_note(property: &str) {
     lock(&NOTES).retain(|note| note.property != property);
 }
 
-/// Returns the lines of the notes that have not been printed yet.
-fn new_notes() -> String {
-    let notes = std::mem::take(&mut *lock(&NOTES));
-    let mut printed = lock(&PRINTED);
+/// Formats the current diagnoses for this number of `columns`.
+fn diagnoses(columns: usize) -> String {
+    let style = &text::Style { width: columns, ..text::Style::default() };
+    let mut shown = BTreeSet::new();
     let mut lines = String::new();
-    for Note { header, mut details, .. } in notes {
-        // A better result may repeat parts of the last one, and several properties may rely on the same lemma.
-        let is_first_of_its_kind = details.is_empty() && printed.insert(header.clone());
-        details.retain(|detail| printed.insert(detail.clone()));
-        if is_first_of_its_kind || !details.is_empty() {
-            lines += &header;
-            lines += &details.concat();
+    for Note { header, details, .. } in lock(&NOTES).iter() {
+        // Several properties may rely on the same lemma.
+        let mut paragraphs =
+            Vec::from_iter(details.iter().map(|detail| text::details(slice::from_ref(detail), style)));
+        paragraphs.retain(|paragraph| shown.insert(paragraph.clone()));
+        if !paragraphs.is_empty() {
+            lines += header;
+            lines += &paragraphs.concat();
         }
     }
     printable::filter(&lines, Color::Off).to_string()
+}
+
+/// Returns the lines of `text` that fit above the progress line. A line that wraps or scrolls away could not be erased.
+pub(super) fn fitted(text: &str, screen: Screen) -> Vec<String> {
+    let room = screen.rows.saturating_sub(2);
+    let mut lines = Vec::from_iter(text.lines());
+    if lines.len() > room {
+        lines.truncate(room);
+        if let Some(last) = lines.last_mut() {
+            *last = MORE;
+        }
+    }
+    lines.into_iter().map(|line| clipped(line, screen)).collect()
+}
+
+/// Cuts a line before the last column, where some terminals already wrap.
+fn clipped(line: &str, screen: Screen) -> String {
+    let mut width = 0;
+    let mut clipped = String::new();
+    for character in line.chars() {
+        width += character.width().unwrap_or(0);
+        if width >= screen.columns {
+            break;
+        }
+        clipped.push(character);
+    }
+    clipped
+}
+
+fn screen() -> Screen {
+    match terminal_size::terminal_size_of(io::stderr()) {
+        Some((Width(columns), Height(rows))) => Screen { columns: columns.into(), rows: rows.into() },
+        None => DEFAULT_SCREEN,
+    }
 }
 
 fn draw() {
@@ -107,32 +155,52 @@ fn draw() {
     loop {
         thread::sleep(INTERVAL);
         let mut error = io::stderr().lock();
-        let text = match &*lock(&TASK) {
+        let (status, elapsed) = match &*lock(&TASK) {
             Some(Task { title, begin }) if begin.elapsed() >= DELAY => {
-                match notice.take_if(|_| begin.elapsed() >= LONG_TASK) {
-                    Some(notice) => format!("{notice}\n"),
-                    None => line(title, &PROGRESS, begin.elapsed()),
-                }
+                (line(title, &PROGRESS, begin.elapsed()), begin.elapsed())
             }
             _ => continue,
         };
-        IS_DRAWN.store(true, Ordering::Relaxed);
-        let _ = write!(error, "{CLEAR}{}{text}", new_notes());
+        if let Some(notice) = notice.take_if(|_| elapsed >= LONG_TASK) {
+            let _ = writeln!(erase(), "{notice}");
+        }
+
+        // Diagnoses that have not changed stay as they are, so that they can be selected and do not flicker.
+        let screen = screen();
+        let lines = fitted(&diagnoses(screen.columns), screen);
+        let mut drawn = lock(&DRAWN);
+        let mut update = CLEAR.to_owned();
+        if drawn.as_ref() != Some(&lines) {
+            update = erasure(drawn.as_deref().unwrap_or_default());
+            update.extend(lines.iter().map(|line| format!("{line}\n")));
+        }
+        *drawn = Some(lines);
+        let _ = error.write_all((update + &clipped(&status, screen)).as_bytes());
     }
 }
 
-/// Erases the line. It is not drawn again while the returned lock is held.
+/// Returns the control sequence that erases the progress line, and these `lines` above it.
+fn erasure(lines: &[String]) -> String {
+    if lines.is_empty() { CLEAR.to_owned() } else { format!("\r\x1b[{}A\x1b[J", lines.len()) }
+}
+
+/// Erases the line and the diagnoses. They are not drawn again while the returned lock is held.
 pub(in crate::cli) fn erase() -> StderrLock<'static> {
     let mut error = io::stderr().lock();
-    if IS_DRAWN.swap(false, Ordering::Relaxed) {
-        let _ = error.write_all(CLEAR.as_bytes());
+    if let Some(lines) = lock(&DRAWN).take() {
+        let _ = error.write_all(erasure(&lines).as_bytes());
     }
+    error
+}
+
+/// Like [`erase`], but then prints the diagnoses in full. That is for a run that ends before its results have them.
+pub(super) fn keep_diagnoses() -> StderrLock<'static> {
+    let mut error = erase();
+    let _ = error.write_all(diagnoses(screen().columns).as_bytes());
     error
 }
 
 /// Formats the line, as in `ring.rs: two_tokens: exploring, 12,345 states, 3.2 s`.
 pub(super) fn line(title: &str, progress: &Progress, elapsed: Duration) -> String {
-    let line = format!("{title}: {}, {:.1} s", text::progress(progress), elapsed.as_secs_f64());
-    // A wrapped line cannot be overwritten, and 79 columns fit on any terminal.
-    line.chars().take(79).collect()
+    format!("{title}: {}, {:.1} s", text::progress(progress), elapsed.as_secs_f64())
 }

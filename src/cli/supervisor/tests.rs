@@ -97,5 +97,16 @@ fn the_progress_line_fits_a_terminal() {
     counts.set(12345);
     let text = progress::line("ring.rs: exclusion", &counts, Duration::from_millis(3200));
     assert_eq!(text, "ring.rs: exclusion: exploring, 12,345 states, 3.2 s");
-    assert_eq!(progress::line(&"ü".repeat(200), &counts, Duration::ZERO).chars().count(), 79);
+}
+
+#[test]
+fn diagnoses_neither_wrap_nor_scroll() {
+    let screen = progress::Screen { columns: 40, rows: 5 };
+    let text = format!("{}\n{}\nthird\n", "ü".repeat(200), "語".repeat(200));
+    assert_eq!(progress::fitted(&text, screen), ["ü".repeat(39), "語".repeat(19), "third".to_owned()]);
+
+    let cut = progress::fitted(&format!("{text}fourth\n"), screen);
+    assert_eq!(cut.len(), 3);
+    assert!(cut[2].contains("Ctrl-C"), "{cut:?}");
+    assert_eq!(progress::fitted(&text, progress::Screen { columns: 40, rows: 1 }), [""; 0]);
 }
