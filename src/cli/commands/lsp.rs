@@ -1,6 +1,6 @@
 //! `paramcheck lsp`: runs the language server on standard input and output.
 //!
-//! For each property, the server spawns `paramcheck api check`.
+//! For the properties of a document, the server spawns `paramcheck api check`.
 
 use std::io::{self, BufReader};
 use std::sync::{Arc, OnceLock};
@@ -30,7 +30,7 @@ fn memory_left() -> Option<u64> {
 
 #[derive(Args)]
 #[command(
-    after_help = "The limits apply to each property; the default time limit is 5 s. See docs/guides/web.md."
+    after_help = "The default time limit is 5 s for each property. Properties that are checked together share up to six times that.\nSee docs/guides/web.md."
 )]
 struct Server {
     #[command(flatten)]

@@ -39,6 +39,8 @@ pub(crate) struct Analysis {
 pub(crate) struct Anchor {
     pub(crate) name: String,
     pub(crate) span: Span,
+    /// The number of its group. All properties of a group are decided in one search.
+    pub(crate) group: usize,
 }
 
 impl Analysis {
@@ -85,7 +87,8 @@ impl Analysis {
             let mut anchors = Vec::new();
             for property in all.filter(|property| property.inclusion == inclusion).take(limit) {
                 let span = declared.get(property.name.as_str()).copied().or(property.span);
-                anchors.push(Anchor { name: property.name.clone(), span: span.unwrap_or(index.system) });
+                let span = span.unwrap_or(index.system);
+                anchors.push(Anchor { name: property.name.clone(), span, group: property.group });
             }
             anchors
         };

@@ -69,7 +69,7 @@ pub enum JobKind {
     /// A trial run of an analysis that the server will then repeat. The child may use only as much memory as
     /// the server has left.
     Trial,
-    /// The check of one property.
+    /// The check of some properties that are decided together.
     Check,
 }
 
@@ -79,12 +79,29 @@ struct Event {
     event: String,
     outcome: Option<Report>,
     message: Option<String>,
+    property: Option<String>,
+    details: Option<Vec<Detail>>,
+}
+
+/// A paragraph of a diagnosis.
+#[derive(Deserialize)]
+struct Detail {
+    key: String,
+    text: String,
+}
+
+/// A message from a child that is still running.
+pub(crate) enum Reply {
+    /// A property has its verdict.
+    Verdict(Report),
+    /// This property is still being checked. The diagnosis replaces an earlier one.
+    Interim { property: String, diagnosis: Option<Report> },
 }
 
 /// A property with its verdict.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct Decision {
-    property: String,
+    pub(crate) property: String,
     pub(crate) verdict: Verdict,
 }
 
@@ -110,17 +127,31 @@ pub(crate) struct ReportedStep {
 }
 
 impl Report {
-    /// Combines the report for `property` with the others, which are runtime errors that the search has found.
-    pub(crate) fn combine(property: &str, mut reports: Vec<Report>) -> Result<Self, JobError> {
-        let position = reports.iter().position(|report| report.result.property == property);
-        let mut combined = reports.remove(position.ok_or(JobError::NoResult(None))?);
-        for error in reports {
-            combined.text += &error.text;
-            if combined.result.verdict != Verdict::Violated {
-                combined.steps = error.steps;
+    /// Adds the runtime `errors` that the search has found.
+    pub(crate) fn with_errors(mut self, errors: &[Report]) -> Self {
+        for error in errors {
+            self.text += &error.text;
+            if self.result.verdict != Verdict::Violated {
+                self.steps = error.steps.clone();
             }
         }
-        Ok(combined)
+        self
+    }
+
+    /// Creates the report for a property that is still being checked, unless there are no `details`.
+    fn interim(property: &str, details: &[Detail]) -> Option<Self> {
+        if details.is_empty() {
+            return None;
+        }
+
+        let title = format!("checking {property} … not proved so far");
+        let mut text = format!("{title}\n");
+        for detail in details {
+            text +=
+                &format!("    {}: {}\n", detail.key.replace('-', " "), detail.text.replace('\n', "\n      "));
+        }
+        let result = Decision { property: property.to_owned(), verdict: Verdict::Unknown };
+        Some(Report { result, title, text, steps: Vec::new(), follow_up: None })
     }
 
     /// Creates the report for a property whose job has failed.
@@ -151,7 +182,7 @@ pub(crate) fn trial(request: &Value, configuration: &Configuration) -> Result<()
     let command = (configuration.job_command)(JobKind::Trial, TRIAL_TIME_LIMIT);
     // If no child can be started, the limit on the document's size is the only protection.
     let Ok((process, pipes)) = Process::start(command) else { return Ok(()) };
-    pipes.run(request, TRIAL_TIME_LIMIT).map(drop).map_err(|error| process.explain(error))
+    pipes.run(request, TRIAL_TIME_LIMIT, drop).map_err(|error| process.explain(error))
 }
 
 /// A child process that ends on drop.
@@ -213,34 +244,52 @@ pub(crate) struct Pipes {
 }
 
 impl Pipes {
-    /// Sends `request` and waits for the reply, until the child exits or exceeds the time limit.
-    pub(crate) fn run(self, request: &Value, time_limit: Duration) -> Result<Vec<Report>, JobError> {
+    /// Sends `request` and passes each reply to `receive`, until the child is done, exits or exceeds the time limit.
+    pub(crate) fn run(
+        self,
+        request: &Value,
+        time_limit: Duration,
+        mut receive: impl FnMut(Reply),
+    ) -> Result<(), JobError> {
         let request = format!("{request}\n");
-        let (sender, receiver) = mpsc::channel();
+        let (sender, replies) = mpsc::channel();
         // Pipes have no timeout, so a thread does the I/O. It ends at the latest when the child is killed.
-        let _ = thread::Builder::new().spawn(move || sender.send(self.exchange(&request)));
-        match receiver.recv_timeout(time_limit.saturating_add(GRACE)) {
-            Ok(reply) => reply,
-            Err(RecvTimeoutError::Timeout) => Err(JobError::Limit(Stop::Time)),
-            Err(RecvTimeoutError::Disconnected) => Err(JobError::NoResult(None)),
+        let thread = thread::Builder::new().spawn(move || self.exchange(&request, &sender));
+
+        let begin = Instant::now();
+        loop {
+            match replies.recv_timeout(time_limit.saturating_add(GRACE).saturating_sub(begin.elapsed())) {
+                Ok(reply) => receive(reply),
+                Err(RecvTimeoutError::Timeout) => return Err(JobError::Limit(Stop::Time)),
+                Err(RecvTimeoutError::Disconnected) => break,
+            }
+        }
+        match thread.map(thread::JoinHandle::join) {
+            Ok(Ok(outcome)) => outcome,
+            Ok(Err(_)) | Err(_) => Err(JobError::NoResult(None)),
         }
     }
 
-    fn exchange(mut self, request: &str) -> Result<Vec<Report>, JobError> {
+    fn exchange(mut self, request: &str, replies: &mpsc::Sender<Reply>) -> Result<(), JobError> {
         // Ignore write errors: a child that was stopped before reading the whole job still prints the reason.
         let _ = self.input.write_all(request.as_bytes());
         let _ = self.owner.send(self.input);
 
         let output = BufReader::new(self.output.take(MAX_REPLY_BYTES));
-        let mut reports = Vec::new();
         for event in Deserializer::from_reader(output).into_iter::<Event>().map_while(Result::ok) {
-            match event.event.as_str() {
-                "verdict" => reports.extend(event.outcome),
-                "rejection" => {
+            let reply = match (event.event.as_str(), event.outcome, event.property.zip(event.details)) {
+                ("verdict", Some(report), _) => Reply::Verdict(report),
+                ("interim", _, Some((property, details))) => {
+                    Reply::Interim { diagnosis: Report::interim(&property, &details), property }
+                }
+                ("rejection", ..) => {
                     return Err(event.message.map_or(JobError::NoResult(None), JobError::of_rejection));
                 }
-                "done" => return Ok(reports),
-                _ => {}
+                ("done", ..) => return Ok(()),
+                _ => continue,
+            };
+            if replies.send(reply).is_err() {
+                break;
             }
         }
         Err(JobError::NoResult(None))
@@ -259,7 +308,7 @@ mod tests {
         command.args(["-c", script]);
         let (_process, pipes) = Process::start(command).unwrap();
         // The job is larger than a pipe's buffer, and none of the scripts reads it.
-        pipes.run(&json!(" ".repeat(1 << 20)), time_limit).unwrap_err()
+        pipes.run(&json!(" ".repeat(1 << 20)), time_limit, drop).unwrap_err()
     }
 
     #[test]

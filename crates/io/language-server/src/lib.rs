@@ -4,7 +4,7 @@
 //! its [`Language`]. Diagnostics come from loading the model. Outline, hover,
 //! navigation and renaming come from its [`Index`](paramcheck_interface::editor::Index).
 //!
-//! Each property is checked by a child process, and the result is shown above its declaration. The
+//! Child processes check the properties, and each result is shown above its declaration. The
 //! child can be killed at the next edit or at a limit, and its crash does not affect the server. The server opens
 //! no file.
 //!
@@ -59,7 +59,7 @@ pub struct Configuration {
     pub languages: &'static [&'static dyn Language],
     /// Builds the command of a child process that runs `paramcheck api check` within the given time limit.
     pub job_command: Arc<dyn Fn(JobKind, Duration) -> Command + Send + Sync>,
-    /// The time limit for one property. A child process that overruns it by a second is killed.
+    /// The time limit for one property. Those of one child process share their time, and it is killed a second later.
     pub time_limit: Duration,
     /// Returns the number of bytes that the server's own process may still use. At 0, the server accepts no
     /// further documents.

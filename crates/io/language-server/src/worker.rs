@@ -1,23 +1,27 @@
-//! The background thread that checks one property at a time, each in a child process.
+//! The background thread that checks the properties of documents, in one child process at a time.
 //!
-//! Documents are scheduled round-robin, so a hard document does not starve the others. Editing a document
-//! kills the process that is checking it and discards its results. After each result, the editor is asked to
-//! refresh its code lenses.
+//! A process checks all properties that share a search, so lemmas that need each other are proved once. Documents are
+//! scheduled round-robin, so a hard document does not starve the others. Editing a document kills the process that is
+//! checking it and discards its results. After each result, the editor is asked to refresh its code lenses.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use lsp_server::Request;
+use paramcheck_interface::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value, json};
 
 use crate::Configuration;
 use crate::document::Document;
-use crate::job::{self, JobKind, Process, Report};
+use crate::job::{self, JobError, JobKind, Process, Reply, Report};
 use crate::outgoing::Outgoing;
 
-/// The properties of a document that have been scheduled, by name. Each has its result once it is finished.
+/// The maximum time of a process, in multiples of the limit for one property.
+const MAX_TIME_FACTOR: usize = 6;
+
+/// The properties of a document that have been scheduled, by name. Each has its result or diagnosis once there is one.
 pub(crate) type Reports = FxHashMap<String, Option<Arc<Report>>>;
 
 /// The remaining work on a document.
@@ -25,15 +29,27 @@ struct Task {
     uri: String,
     request: Value,
     /// The properties that have not been started.
-    properties: VecDeque<String>,
+    batches: VecDeque<Batch>,
+}
+
+/// The properties that one process checks.
+struct Batch {
+    /// Their group, if it is known.
+    group: Option<usize>,
+    properties: Vec<String>,
 }
 
 impl Task {
     /// Adds a property, unless it has been scheduled before.
-    fn schedule(&mut self, property: &str, reports: &mut Reports) {
-        if !reports.contains_key(property) {
-            reports.insert(property.to_owned(), None);
-            self.properties.push_back(property.to_owned());
+    fn schedule(&mut self, property: &str, group: Option<usize>, reports: &mut Reports) {
+        if reports.contains_key(property) {
+            return;
+        }
+        reports.insert(property.to_owned(), None);
+
+        match self.batches.iter_mut().find(|batch| group.is_some() && batch.group == group) {
+            Some(batch) => batch.properties.push(property.to_owned()),
+            None => self.batches.push_back(Batch { group, properties: vec![property.to_owned()] }),
         }
     }
 }
@@ -120,16 +136,16 @@ impl Worker {
 
         let uri = document.uri.as_str();
         let request = job::request(document.language, &document.source);
-        let mut task = Task { uri: uri.to_owned(), request, properties: VecDeque::new() };
+        let mut task = Task { uri: uri.to_owned(), request, batches: VecDeque::new() };
 
         let State { tasks, reports, requested, .. } = &mut *self.0.lock();
         let reports = reports.entry(uri.to_owned()).or_default();
         for anchor in &analysis.properties {
-            task.schedule(&anchor.name, reports);
+            task.schedule(&anchor.name, Some(anchor.group), reports);
         }
         for anchor in &analysis.on_request {
             if requested.get(uri).is_some_and(|names| names.contains(&anchor.name)) {
-                task.schedule(&anchor.name, reports);
+                task.schedule(&anchor.name, Some(anchor.group), reports);
             }
         }
 
@@ -157,39 +173,99 @@ impl Drop for Worker {
     }
 }
 
-/// Waits for a job, runs it, and publishes its result unless it was canceled.
+/// Waits for a job, runs it, and publishes its results unless it was canceled.
 fn run_next_job(shared: &Shared, configuration: &Configuration) {
     let waited = shared.wake.wait_while(shared.lock(), |state| state.tasks.is_empty());
     let mut state = waited.unwrap_or_else(PoisonError::into_inner);
     let Some(mut task) = state.tasks.pop_front() else { return };
-    let Some(property) = task.properties.pop_front() else { return };
-    task.request["properties"] = json!([property]);
-    task.request["evidence"] = json!(false);
-    task.request["steps"] = json!(true);
+    let Some(Batch { properties, .. }) = task.batches.pop_front() else { return };
+
+    let mut request = task.request.clone();
+    request["properties"] = json!(properties);
+    request["evidence"] = json!(false);
+    request["steps"] = json!(true);
+    let time_limit = configuration.time_limit.saturating_mul(properties.len().min(MAX_TIME_FACTOR) as u32);
+    let mut job = Job { configuration, task, open: properties, held: Vec::new(), errors: Vec::new() };
+
     // The lock is held until the process is registered, so that no cancellation can miss it.
-    let reply = match Process::start((configuration.job_command)(JobKind::Check, configuration.time_limit)) {
+    let failure = match Process::start((configuration.job_command)(JobKind::Check, time_limit)) {
         Ok((process, pipes)) => {
-            state.current = Some((task.uri.clone(), process));
+            state.current = Some((job.task.uri.clone(), process));
             drop(state);
-            let reply = pipes.run(&task.request, configuration.time_limit);
+            let outcome = pipes.run(&request, time_limit, |reply| {
+                let mut state = shared.lock();
+                if state.current.is_some() {
+                    job.receive(reply, &mut state);
+                    shared.refresh(state);
+                }
+            });
+
             state = shared.lock();
             let Some((_, process)) = state.current.take() else { return };
-            let report = reply.and_then(|reports| Report::combine(&property, reports));
-            report.map_err(|error| process.explain(error).to_string())
+            process.explain(outcome.err().unwrap_or(JobError::NoResult(None))).to_string()
         }
-        Err(error) => Err(format!("cannot start a child process: {error}")),
+        Err(error) => format!("cannot start a child process: {error}"),
     };
-    let Some(reports) = state.reports.get_mut(&task.uri) else { return };
-    let report = match reply {
-        Ok(report) if (configuration.memory_left)() > 0 => report,
-        Ok(report) => report.without_details(),
-        Err(reason) => Report::unknown(&property, &reason),
-    };
-    if let Some(follow_up) = &report.follow_up {
-        task.schedule(follow_up, reports);
-    }
-    reports.insert(property, Some(Arc::new(report)));
 
-    state.tasks.push_back(task);
+    job.finish(&failure, &mut state);
     shared.refresh(state);
+}
+
+/// The check of one batch.
+struct Job<'a> {
+    configuration: &'a Configuration,
+    task: Task,
+    /// The properties that have no verdict yet.
+    open: Vec<String>,
+    /// The unknown results. They wait for the end, since a runtime error that explains them comes last.
+    held: Vec<Report>,
+    /// The runtime errors that the search has found, although they were not asked for.
+    errors: Vec<Report>,
+}
+
+impl Job<'_> {
+    fn receive(&mut self, reply: Reply, state: &mut State) {
+        match reply {
+            Reply::Verdict(report) => match self.open.iter().position(|name| *name == report.result.property)
+            {
+                Some(position) => {
+                    self.open.remove(position);
+                    if report.result.verdict == Verdict::Unknown {
+                        self.held.push(report);
+                    } else {
+                        self.publish(report, state);
+                    }
+                }
+                None => self.errors.push(report),
+            },
+            Reply::Interim { property, diagnosis } => {
+                if let Some(reports) = state.reports.get_mut(&self.task.uri)
+                    && self.open.contains(&property)
+                {
+                    reports.insert(property, diagnosis.map(Arc::new));
+                }
+            }
+        }
+    }
+
+    /// Publishes the remaining results, and returns the task to the queue. A property without any is unknown for this `reason`.
+    fn finish(mut self, reason: &str, state: &mut State) {
+        let mut remaining = std::mem::take(&mut self.held);
+        remaining.extend(self.open.iter().map(|property| Report::unknown(property, reason)));
+        for report in remaining {
+            self.publish(report, state);
+        }
+        state.tasks.push_back(self.task);
+    }
+
+    fn publish(&mut self, report: Report, state: &mut State) {
+        let Some(reports) = state.reports.get_mut(&self.task.uri) else { return };
+        if let Some(follow_up) = &report.follow_up {
+            self.task.schedule(follow_up, None, reports);
+        }
+
+        let has_memory = (self.configuration.memory_left)() > 0;
+        let report = if has_memory { report.with_errors(&self.errors) } else { report.without_details() };
+        reports.insert(report.result.property.clone(), Some(Arc::new(report)));
+    }
 }
