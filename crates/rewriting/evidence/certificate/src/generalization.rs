@@ -16,9 +16,9 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::local_deadlock::{LOCAL_DEADLOCK, LocalDeadlock};
 use paramcheck_rewriting_protocol::lower::{FAULT, lower};
+use paramcheck_rewriting_protocol::model::value_sorts::NAT;
 use paramcheck_rewriting_protocol::model::{Protocol, Variable};
 use paramcheck_rewriting_protocol::property::{self, Definition, Definitions};
-use paramcheck_rewriting_protocol::model::value_sorts::NAT;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_syntax::ast::data::{
     Block, Expression, Kind, ModelParameters, Operator, Statement, StatementKind, Type, TypeBody, Variables,
@@ -123,7 +123,11 @@ impl Generalization {
 }
 
 /// Lets `local_deadlock` ignore the same variables as in the model. A range that has become `nat` is no statistic.
-fn keep_statistics(source: Source<'_>, protocol: &Protocol, definitions: &mut Vec<Definition>) -> Result<(), String> {
+fn keep_statistics(
+    source: Source<'_>,
+    protocol: &Protocol,
+    definitions: &mut Vec<Definition>,
+) -> Result<(), String> {
     let mut statistics = protocol.statistics();
     if statistics.is_empty() {
         return Ok(());

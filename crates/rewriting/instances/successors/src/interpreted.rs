@@ -277,7 +277,8 @@ impl Labeled for Runs<'_> {
                 Atom::Target(target) => {
                     self.satisfies(&target.condition, state)? || {
                         let state = &unpack(interpreter, state);
-                        let steps = target.continuation.steps(interpreter, state).map_err(|stop| self.halt(stop))?;
+                        let steps =
+                            target.continuation.steps(interpreter, state).map_err(|stop| self.halt(stop))?;
                         target.is_changed(state, &steps)
                     }
                 }

@@ -88,13 +88,15 @@ fn changes<'a>(
         });
     }
 
-    let is_allowed = system.commands.iter().map(|it| target.continuation.allows(instance, it.origin)).collect_vec();
+    let is_allowed =
+        system.commands.iter().map(|it| target.continuation.allows(instance, it.origin)).collect_vec();
     Box::new(move |packed| {
         let value =
             |state: &Packed, slot: &SlotId| system.layout.value(state.words(), Idx::new(slot.index()));
         let mut is_changed = false;
         let expanded = system.successors(packed, None, &mut Default::default(), &mut |command, next| {
-            is_changed |= is_allowed[command as usize] && target.slots().iter().any(|slot| value(&next, slot) != value(packed, slot));
+            is_changed |= is_allowed[command as usize]
+                && target.slots().iter().any(|slot| value(&next, slot) != value(packed, slot));
             if is_changed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let is_complete = matches!(expanded.halt, None | Some(Halt::Fault(..)));
