@@ -15,7 +15,7 @@ use paramcheck_test_support::process::{Process, Watched};
 use serde_json::json;
 
 use super::harness::{Test, functions};
-use super::programs::{FAILING_WORKERS, SOLVER};
+use super::programs::{FAILING_WORKERS, SOLVER, duplicate};
 use crate::common::client::Editor;
 use crate::common::program::{RING, command, file, folder, output};
 
@@ -113,7 +113,8 @@ fn a_canceled_check_leaves_no_solver() {
 
 fn a_solver_ends_at_the_memory_limit() {
     let model = file(&folder("solver-memory"), "m.rws", MODEL);
-    let (check, accepting) = with_solver(command(&[&model, "--engine", "z3", "--memory-limit", "200"]), 250);
+    // The solver must start below the limit. Wine loads all of this program into both of its processes, over 100 MiB each.
+    let (check, accepting) = with_solver(command(&[&model, "--engine", "z3", "--memory-limit", "500"]), 550);
     let solver = connection(accepting);
 
     let printed = output(check.wait_with_output().unwrap()).output_of(3);
@@ -127,7 +128,7 @@ fn the_solver_of_a_python_environment_is_found() {
     let install = |program: &Path, place: &str| {
         let link = environment.join(place).join(program.file_name().unwrap());
         fs::create_dir_all(environment.join(place)).unwrap();
-        fs::hard_link(program, &link).unwrap();
+        duplicate(program, &link);
         link
     };
     let ours =

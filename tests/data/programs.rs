@@ -4,7 +4,7 @@
 //! one, which acts as one of them if its file has that name.
 
 use std::env::consts::EXE_SUFFIX;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::LazyLock;
 use std::{env, fs};
@@ -29,6 +29,17 @@ pub(crate) fn requested() -> Option<fn() -> ExitCode> {
 
 fn link_as(name: &str) -> PathBuf {
     let link = folder(&format!("program-{name}")).join(format!("{name}{EXE_SUFFIX}"));
-    fs::hard_link(env::current_exe().unwrap(), &link).unwrap();
+    duplicate(&env::current_exe().unwrap(), &link);
     link
+}
+
+/// Gives a program a second path.
+pub(super) fn duplicate(program: &Path, path: &Path) {
+    // On Windows, the next run may be unable to delete a link to a running program. On Unix, a copy cannot be started
+    // while a child of another test still holds it open for writing.
+    if cfg!(windows) {
+        fs::copy(program, path).unwrap();
+    } else {
+        fs::hard_link(program, path).unwrap();
+    }
 }
