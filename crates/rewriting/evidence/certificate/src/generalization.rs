@@ -122,21 +122,20 @@ impl Generalization {
     }
 }
 
-/// Lets `local_deadlock` ignore the same variables as in the model. A range that has become `nat` is no statistic.
+/// Lets `local_deadlock` ignore the same variables as in the model. A range that has become `nat` is no statistic. A statistic
+/// stays one, although its value may now decide a runtime error, if a difference of parameters is added to it.
 fn keep_statistics(
     source: Source<'_>,
     protocol: &Protocol,
     definitions: &mut Vec<Definition>,
 ) -> Result<(), String> {
-    let mut statistics = protocol.statistics();
-    if statistics.is_empty() {
-        return Ok(());
-    }
-
     let original = lower(source.syntax, source.constants).protocol.ok_or("the model is invalid")?;
-    let key = |variable: &Variable| (variable.owner, variable.name.clone());
-    let keys = original.statistics().into_iter().map(|id| key(&original.variables[id])).collect_vec();
-    statistics.retain(|id| keys.contains(&key(&protocol.variables[*id])));
+    let mut statistics = Vec::new();
+    for id in original.statistics() {
+        let Variable { owner, name, .. } = &original.variables[id];
+        let namesake = protocol.variables.enumerate().find(|(_, it)| it.owner == *owner && it.name == *name);
+        statistics.push(namesake.ok_or("the generalized model lacks a statistic")?.0);
+    }
 
     definitions.retain(|definition| definition.name != LOCAL_DEADLOCK);
     definitions.extend(LocalDeadlock::ignoring(protocol, &statistics).map(Definition::from));
