@@ -4,6 +4,8 @@
 pub(crate) mod continuation;
 pub(crate) mod unfair;
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, Status, Stuck};
@@ -14,7 +16,7 @@ use paramcheck_rewriting_protocol::local_deadlock::{
     LOCAL_DEADLOCK, LocalDeadlock, Watched, assigned_variables,
 };
 use paramcheck_rewriting_protocol::model::build::{any, junction, not, truth};
-use paramcheck_rewriting_protocol::model::{Condition, Expr, ExprKind, Place, Protocol};
+use paramcheck_rewriting_protocol::model::{Condition, Expr, ExprKind, ExprOrigin, Place, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Obligation};
@@ -31,7 +33,7 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::proofs::NO_INVARIANT;
-use crate::model::words::listed;
+use crate::model::words::{alternatives, listed};
 use crate::model::{RewritingModel, sizes};
 use crate::semantics::termination::{self, is_sink_for};
 use crate::semantics::unfair::allows_port;
@@ -178,7 +180,34 @@ fn assuming(wanted: bool, condition: &Expr, is_foreign: &dyn Fn(&Place) -> bool)
 /// Returns the remarks on what a proof leaves out, if `goal` is `local_deadlock`.
 pub(crate) fn limits(protocol: &Protocol, goal: &Goal) -> Vec<String> {
     let Goal::Temporal(Temporal::LocalDeadlock(local)) = goal else { return Vec::new() };
-    exemptions(protocol, local).into_iter().chain(unfair::limits(protocol, local)).collect()
+    let mut remarks = Vec::from_iter(exemptions(protocol, local));
+    remarks.extend(counted_numbers(protocol, local));
+    remarks.extend(unfair::limits(protocol, local));
+    remarks
+}
+
+/// Returns the remark on the numbers that look like statistics, but whose changes count. They may hide a component that only spins.
+fn counted_numbers(protocol: &Protocol, local: &LocalDeadlock) -> Option<String> {
+    let mut tested = BTreeSet::new();
+    for body in protocol.bodies() {
+        // The test of a bound is no part of the model.
+        for conjunct in
+            body.guard.conjuncts().into_iter().filter(|conjunct| conjunct.origin == ExprOrigin::Model)
+        {
+            conjunct.visit(&mut |part| tested.extend(part.kind.variable()));
+        }
+    }
+
+    let mut names = Vec::new();
+    for &id in local.types.iter().flat_map(|watched| &watched.variables).unique() {
+        let variable = &protocol.variables[id];
+        let is_in_sequence = protocol.cells(id).is_some() || protocol.length_of(id).is_some();
+        if protocol.is_unbounded_number(&variable.ty) && !is_in_sequence && !tested.contains(&id) {
+            names.push(format!("`{}`", variable.name));
+        }
+    }
+    (!names.is_empty())
+        .then(|| format!("a change of {} counts as moving, although no guard reads it", alternatives(&names)))
 }
 
 /// Returns the remark on the components that a proof exempts without a `final`.
@@ -195,7 +224,8 @@ fn exemptions(protocol: &Protocol, local: &LocalDeadlock) -> Option<String> {
 
     let mut parts = Vec::new();
     if !ignored.is_empty() {
-        parts.push(format!("each {}, since no step changes it", listed(&ignored)));
+        let exception = if protocol.statistics().is_empty() { "" } else { ", apart from statistics" };
+        parts.push(format!("each {}, since no step changes it{exception}", listed(&ignored)));
     }
     if !resources.is_empty() {
         parts.push(format!("each {} with its initial values, since it takes no steps", listed(&resources)));

@@ -84,7 +84,11 @@ pub(crate) fn rescue(
 
     let ty = &instance.protocol.architecture.types[instance.type_of(component)].name;
     let waiting = instance.protocol.symbol(state[instance.state_slot(component)?]);
-    let text = format!("{condition}; if {} may stay in `{waiting}` forever, add `final {waiting};`", one(ty));
+    let text = format!(
+        "unless this wait is the bug: {condition}; if {} may stay in `{waiting}` forever, add `final {waiting};`, which also \
+         weakens `deadlock`",
+        one(ty)
+    );
     Some(Rescue { remark, advice: Advice { text, command: Vec::new() } })
 }
 
@@ -156,13 +160,17 @@ pub(super) fn limits(protocol: &Protocol, local: &LocalDeadlock) -> Vec<String> 
 
         let ty = &protocol.architecture.types[watched.ty].name;
         let excuse = format!("counts as moving if an `unfair` step ({}) can change it", alternatives(&names));
-        remarks.push(match initial_states(protocol, watched.ty).len() {
-            0 => format!("{ty} has no `states`, so it {excuse}"),
-            count => format!(
-                "in {} initial state, {} {excuse}; to check a wait, give it a state of its own",
-                if count == 1 { "its" } else { "an" },
-                one(ty)
-            ),
+        remarks.push(match &initial_states(protocol, watched.ty)[..] {
+            [] => format!("{ty} has no `states`, so it {excuse}"),
+            [_] => format!("in its initial state, {} {excuse}; to check a wait, give it a state of its own", one(ty)),
+            several => {
+                let states = several.iter().map(|state| quoted(protocol.symbol(*state).to_owned())).collect_vec();
+                format!(
+                    "in {}, {} {excuse}; to check a wait, give it a state that its `init` line does not allow",
+                    alternatives(&states),
+                    one(ty)
+                )
+            }
         });
     }
     remarks
