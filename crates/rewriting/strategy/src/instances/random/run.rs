@@ -4,13 +4,17 @@
 //! for all steps, it would stay nearly empty. An omitted step is still taken if no other is enabled, so a run ends only
 //! where the model does.
 
-use paramcheck_base::limits::Stop;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::property::Violation;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 
 use super::detector::{Detector, Witness, settling_point};
 use super::trail::Trail;
 use super::walker::{Kind, Walker};
 use crate::instances::safety::violates;
+
+/// The work for trying all steps from the last state, in budget checks. With large numbers, there are too many.
+const FAULT_WORK: u64 = 10;
 
 /// The operations of the interpreter that the tests of one property may take for each step, if the work is limited.
 const TEST_OPERATIONS: u64 = 1_000;
@@ -168,9 +172,15 @@ impl RandomRun<'_, '_> {
             }
         }
 
-        let interpreter = &self.walker.interpreter;
-        if !self.outcome.is_faulty && interpreter.instance.protocol.can_fault() {
-            self.outcome.is_faulty = violates(interpreter, &Violation::Fault, self.trail.last())?;
+        let instance = self.walker.interpreter.instance;
+        if !self.outcome.is_faulty && instance.protocol.can_fault() {
+            let test = |budget: &Budget| {
+                violates(&Interpreter::new(instance, budget), &Violation::Fault, self.trail.last())
+            };
+            self.outcome.is_faulty = match self.walker.budget.bounded(FAULT_WORK, test) {
+                Err(Stop::Work) => false,
+                tested => tested?,
+            };
         }
         for (finding, detector) in self.outcome.findings.iter_mut().zip(self.detectors) {
             if detector.is_fault() && self.outcome.is_faulty {
