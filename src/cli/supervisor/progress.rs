@@ -97,9 +97,9 @@ pub(in crate::cli) fn withdraw_note(property: &str) {
     lock(&NOTES).retain(|note| note.property != property);
 }
 
-/// Formats the current diagnoses for this number of `columns`.
+/// Formats the current diagnoses for a screen of this many `columns`, whose last one stays free.
 fn diagnoses(columns: usize) -> String {
-    let style = &text::Style { width: columns, ..text::Style::default() };
+    let style = &text::Style { width: columns.saturating_sub(1), ..text::Style::default() };
     let mut shown = BTreeSet::new();
     let mut lines = String::new();
     for Note { header, details, .. } in lock(&NOTES).iter() {
