@@ -1,12 +1,13 @@
 //! A proof in progress gets a diagnosis soon. Each test takes a proof with lemmas from the corpus and deletes one lemma.
 //! Within a fixed amount of work, the property must be proved anyway, or have a counterexample to induction.
+//! In a large design, the open invariants must not cost the proof of `fault`, on which all others rely.
 
 use std::ops::Range;
 use std::sync::Arc;
 
 use paramcheck::cli::test;
 use paramcheck::languages::ALL;
-use paramcheck::{Budget, Options};
+use paramcheck::{Budget, Check, Options};
 use paramcheck_expected::Case;
 use paramcheck_interface::Verdict;
 use paramcheck_test_support::corpus;
@@ -19,6 +20,13 @@ const WORK: u64 = 20_000;
 
 /// The keys of the details that tell the user what is missing.
 const DIAGNOSES: [&str; 2] = ["counterexample-to-induction", "open-obligation"];
+
+/// The large designs, each with the number of lemmas that are deleted from its end.
+const DESIGNS: [(&str, usize); 3] =
+    [("replicated-log", 0), ("job-scheduler-lemmas", 2), ("sharded-store-lemmas", 1)];
+
+/// The work for all properties of such a design.
+const DESIGN_WORK: u64 = 100_000;
 
 pub(crate) fn tests() -> Vec<Test> {
     let mut tests = Vec::new();
@@ -34,7 +42,34 @@ pub(crate) fn tests() -> Vec<Test> {
         }
     }
     assert!(tests.len() > 50, "only {} proofs with lemmas were found", tests.len());
+
+    for (design, deleted) in DESIGNS {
+        let path = format!("tests/cases/rewriting/services/{design}.rws");
+        tests.push(Test::ignored(format!("slow_fault/{path}"), move || fault_is_not_starved(&path, deleted)));
+    }
     tests
+}
+
+/// Checks all properties of a model without its last lemmas. Four of five seeds must prove `fault`.
+fn fault_is_not_starved(path: &str, deleted: usize) {
+    let mut text = corpus::read(path).text.clone();
+    for _ in 0..deleted {
+        let span = invariants(&text).pop().unwrap().span;
+        text.replace_range(span, "");
+    }
+
+    let mut lost = Vec::new();
+    for seed in 0..5 {
+        let options = Options { seed, ..paramcheck::default_options() };
+        let budget = Budget::unlimited().with_work(DESIGN_WORK);
+        let report = Check::new(path, &text).options(options).budget(budget).run().unwrap();
+
+        let fault = report.results().iter().find(|result| result.name() == "fault").unwrap();
+        if fault.verdict() != Verdict::Proved {
+            lost.push(seed);
+        }
+    }
+    assert!(lost.len() <= 1, "`fault` is not proved with the seeds {lost:?}");
 }
 
 /// A case with one property, whose model has lost a lemma.
