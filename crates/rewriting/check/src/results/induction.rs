@@ -246,7 +246,7 @@ pub(crate) fn failing_steps(model: &RewritingModel, failing: &[FailingSteps]) ->
     let mut values = Vec::new();
     for FailingSteps { id, steps, undecided } in failing {
         let property = &model.subject().properties[id.index()];
-        if model.is_fault(property) {
+        if model.is_fault(property) && !steps.is_empty() {
             lines.push(format!("they allow a runtime error in {}", words::listed(&quoted(steps))));
         } else if !steps.is_empty() {
             lines.push(format!(

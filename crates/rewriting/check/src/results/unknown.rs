@@ -226,10 +226,10 @@ pub(crate) fn result(
         result.remarks.extend(smt::caps(problem));
     }
 
-    // The steps of other invariants are of interest only if a missing lemma is the obstacle.
+    // The steps of other invariants are of interest only if a missing lemma or a hard step is the obstacle.
     let mut failing = problem.failing_steps(task.id, selected);
     if result.details.iter().all(|detail| detail.key != "counterexample-to-induction") {
-        failing.retain(|failing| failing.id == task.id);
+        failing.retain(|failing| failing.id == task.id || !failing.undecided.is_empty());
     }
     result.details.splice(..0, induction::failing_steps(model, &failing));
 
