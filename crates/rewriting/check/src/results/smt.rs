@@ -1,9 +1,13 @@
 //! Reports the results of the method `z3`, and validates its export.
 
+use std::collections::BTreeSet;
+
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof, Status};
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, VariableId};
+use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_smt::{self as smt, Export, Gap, NotValidated};
 use paramcheck_rewriting_strategy::task::SmtGap;
 use paramcheck_rewriting_strategy::views::Problem;
@@ -133,10 +137,9 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
             result.remarks.push("Z3 has found no proof".to_owned());
             result.details.push(induction::impasse_detail(name, &impasse));
 
-            if let (Moment::Step(_), Some(detail)) = (&impasse.moment, conditional_sums(model)) {
+            if let (Moment::Step(_), Some(detail)) = (&impasse.moment, conditional_sums(model, name)) {
                 result.details.push(detail);
                 result.advice.push(Advice { text: SEPARATE_SUMMANDS.to_owned(), command: Vec::new() });
-                return;
             }
             Diagnosis::GaveUp(impasse)
         }
@@ -144,14 +147,19 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
     result.advice.push(Advice { text: induction::advice(&diagnosis).to_owned(), command: Vec::new() });
 }
 
-/// Lists the sums in invariants whose summands have a computed condition, if there are any.
+/// Lists the sums whose summands have a computed condition, in the invariants that share a variable with the property `name`.
 ///
 /// The sum axiom relates two sums by the summands in which they differ. It does not say which those are, if one step may change
 /// the condition of any of them.
-fn conditional_sums(model: &RewritingModel) -> Option<Detail> {
+fn conditional_sums(model: &RewritingModel, name: &str) -> Option<Detail> {
     let mut lines = Vec::new();
     let subject = model.subject();
+    let own = variables_of(&subject.goals[model.find(name)?.index()]);
     for (property, goal) in subject.properties.iter().zip(subject.goals) {
+        if variables_of(goal).is_disjoint(&own) {
+            continue;
+        }
+
         let mut found = None;
         for condition in goal.conditions() {
             condition.visit(&mut |part| {
@@ -174,6 +182,14 @@ fn conditional_sums(model: &RewritingModel) -> Option<Detail> {
             format!("Z3 often fails on a sum with a condition, such as {}", words::listed(&lines)),
         )
     })
+}
+
+fn variables_of(goal: &Goal) -> BTreeSet<VariableId> {
+    let mut variables = BTreeSet::new();
+    for condition in goal.conditions() {
+        condition.visit(&mut |part| variables.extend(part.kind.variable()));
+    }
+    variables
 }
 
 fn is_conditional_sum(expression: &Expr) -> bool {
