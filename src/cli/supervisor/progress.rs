@@ -2,10 +2,11 @@
 //!
 //! They are drawn on their own thread, because a terminal may block and the supervisor must not. The total amount
 //! of work is unknown, so the line shows a phase and a count instead of a bar. The whole region is erased before anything
-//! else is printed, so it has to fit on the screen.
+//! else is printed, so it has to fit on the screen. If standard output is a pipe, its reader may print at any time, and
+//! erasing could hit those lines. Each diagnosis is then printed once, and stays.
 
 use std::collections::BTreeSet;
-use std::io::{self, StderrLock, Write};
+use std::io::{self, IsTerminal, StderrLock, Write};
 use std::sync::{Mutex, Once};
 use std::time::{Duration, Instant};
 use std::{slice, thread};
@@ -97,10 +98,10 @@ pub(in crate::cli) fn withdraw_note(property: &str) {
     lock(&NOTES).retain(|note| note.property != property);
 }
 
-/// Formats the current diagnoses for a screen of this many `columns`, whose last one stays free.
-fn diagnoses(columns: usize) -> String {
+/// Formats the current diagnoses for a screen of this many `columns`, whose last one stays free. Omits the paragraphs
+/// that have been `shown`, and adds the others to them.
+fn diagnoses(columns: usize, shown: &mut BTreeSet<String>) -> String {
     let style = &text::Style { width: columns.saturating_sub(1), ..text::Style::default() };
-    let mut shown = BTreeSet::new();
     let mut lines = String::new();
     for Note { header, details, .. } in lock(&NOTES).iter() {
         // Several properties may rely on the same lemma.
@@ -152,6 +153,8 @@ fn screen() -> Screen {
 fn draw() {
     // Debug assertions are off in both profiles, so they do not identify a debug build.
     let mut notice = (env!("PARAMCHECK_PROFILE") == "debug").then_some(DEBUG_NOTICE);
+    let is_erasable = io::stdout().is_terminal();
+    let mut printed = BTreeSet::new();
     loop {
         thread::sleep(INTERVAL);
         let mut error = io::stderr().lock();
@@ -165,9 +168,18 @@ fn draw() {
             let _ = writeln!(erase(), "{notice}");
         }
 
-        // Diagnoses that have not changed stay as they are, so that they can be selected and do not flicker.
         let screen = screen();
-        let lines = fitted(&diagnoses(screen.columns), screen);
+        let mut lines = Vec::new();
+        if is_erasable {
+            lines = fitted(&diagnoses(screen.columns, &mut BTreeSet::new()), screen);
+        } else {
+            let new = diagnoses(screen.columns, &mut printed);
+            if !new.is_empty() {
+                let _ = erase().write_all(new.as_bytes());
+            }
+        }
+
+        // Diagnoses that have not changed stay as they are, so that they can be selected and do not flicker.
         let mut drawn = lock(&DRAWN);
         let mut update = CLEAR.to_owned();
         if drawn.as_ref() != Some(&lines) {
@@ -196,7 +208,9 @@ pub(in crate::cli) fn erase() -> StderrLock<'static> {
 /// Like [`erase`], but then prints the diagnoses in full. That is for a run that ends before its results have them.
 pub(super) fn keep_diagnoses() -> StderrLock<'static> {
     let mut error = erase();
-    let _ = error.write_all(diagnoses(screen().columns).as_bytes());
+    if io::stdout().is_terminal() {
+        let _ = error.write_all(diagnoses(screen().columns, &mut BTreeSet::new()).as_bytes());
+    }
     error
 }
 

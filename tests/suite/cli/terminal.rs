@@ -92,3 +92,28 @@ fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
     assert!(note[1].contains("`fresh` is not preserved by"), "{note:?}");
     assert!(note[2].contains("counterexample to induction"), "{note:?}");
 }
+
+#[test]
+fn a_terminal_erases_the_diagnosis_before_the_result_repeats_it() {
+    let Pseudoterminal { controller, terminal } = pseudoterminal(80);
+    let (text, _lemmas) =
+        include_str!("../../../examples/variables/read-write.rws").split_once("invariant covered").unwrap();
+    let model = file(&folder("region"), "register.rws", text);
+    let arguments = [&model, "-p", "fresh", "--skip", "z3", "--time-limit", "1000"];
+    let mut child =
+        command(&arguments).stdout(terminal.try_clone().unwrap()).stderr(terminal).spawn_watched().unwrap();
+
+    let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
+    assert!(lines.any(|line| line.contains("`fresh` is not preserved by")));
+    rustix::process::kill_process(
+        rustix::process::Pid::from_raw(child.id() as i32).unwrap(),
+        rustix::process::Signal::INT,
+    )
+    .unwrap();
+    let rest = lines.collect::<Vec<_>>().join("\n");
+    child.wait().unwrap();
+
+    // The cursor goes up, and the screen is cleared from there.
+    let (_, remaining) = rest.rsplit_once("A\x1b[J").unwrap();
+    assert!(remaining.contains("`fresh` is not preserved by"), "{rest}");
+}
