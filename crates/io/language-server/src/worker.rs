@@ -251,7 +251,19 @@ impl Job<'_> {
     /// Publishes the remaining results, and returns the task to the queue. A property without any is unknown for this `reason`.
     fn finish(mut self, reason: &str, state: &mut State) {
         let mut remaining = std::mem::take(&mut self.held);
-        remaining.extend(self.open.iter().map(|property| Report::unknown(property, reason)));
+        for property in &self.open {
+            let mut report = Report::unknown(property, reason);
+            if let Some(Some(diagnosis)) =
+                state.reports.get(&self.task.uri).and_then(|reports| reports.get(property))
+            {
+                report.text += diagnosis
+                    .text
+                    .strip_prefix(&diagnosis.title)
+                    .unwrap_or_default()
+                    .trim_start_matches('\n');
+            }
+            remaining.push(report);
+        }
         for report in remaining {
             self.publish(report, state);
         }
