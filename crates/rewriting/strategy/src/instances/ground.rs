@@ -33,7 +33,7 @@ pub enum Task {
     /// A safety property. A state that may violate it only because of the bounds does not count, so there are no proofs.
     Safety(Violation),
     /// One obligation of a temporal property.
-    Temporal(Obligation, Assumption),
+    Temporal(Box<Obligation>, Assumption),
 }
 
 /// The commands of an instance, with some properties.
@@ -100,7 +100,7 @@ impl Translation<Violated> for &Ground<'_> {
                     Assumptions::default(),
                 )
             }
-            Task::Temporal(Obligation { demand: Demand::Formula(formula), .. }, assumption) => {
+            Task::Temporal(obligation, assumption) if let Demand::Formula(formula) = &obligation.demand => {
                 let (formula, atoms) = numbered_atoms(formula);
                 let atoms = atoms
                     .iter()

@@ -48,7 +48,7 @@ fn text(seed: u64) -> String {
 /// Returns the instances with both [`BOUNDS`] for one tree with up to `size` components, if the model has any.
 fn nets(protocol: &Protocol, size: usize) -> Option<[Net; 2]> {
     let system = &protocol.architecture;
-    let tree = (1..=size).rev().find_map(|size| trees(&system.without_bounds(), size).into_iter().next())?;
+    let tree = (1..=size).rev().find_map(|size| trees(&system.without_bounds(), size).next())?;
     Some(BOUNDS.map(|bound| unfold(system, &system.with_bounds(tree.clone(), &system.bounds_from(bound)))))
 }
 
