@@ -28,6 +28,9 @@ const MAX_SUSPECTS: usize = 2;
 const SEARCH_CHECKS: u64 = 8;
 const SLOTS_PER_CHECK: usize = 8;
 
+/// The maximum number of values in the successors along a run that has ended, if it is to be tested for liveness.
+const MAX_JUDGED_VALUES: usize = 1 << 24;
+
 /// The fact that a run violates a property.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Witness {
@@ -216,7 +219,10 @@ fn refute(
         return Ok(Some(Witness { component: obligations[position].component }));
     }
 
-    let has_ended = walker.interpreter.first_step(trail.last(), &|_| true)?.is_none();
+    // The definition lists the successors of each state of the run, of which there are about as many as slots.
+    let slots = trail.last().len();
+    let is_small = slots.saturating_mul(slots).saturating_mul(trail.len()) <= MAX_JUDGED_VALUES;
+    let has_ended = is_small && walker.interpreter.first_step(trail.last(), &|_| true)?.is_none();
     let candidates = obligations.iter().filter(|obligation| {
         (has_ended || has_bad_prefixes(obligation)) && (suspect.is_none() || obligation.component == suspect)
     });
