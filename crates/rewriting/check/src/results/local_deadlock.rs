@@ -16,7 +16,7 @@ use paramcheck_rewriting_protocol::local_deadlock::{
     LOCAL_DEADLOCK, LocalDeadlock, Watched, assigned_variables,
 };
 use paramcheck_rewriting_protocol::model::build::{any, junction, not, truth};
-use paramcheck_rewriting_protocol::model::{Condition, Expr, ExprKind, ExprOrigin, Place, Protocol};
+use paramcheck_rewriting_protocol::model::{Condition, Expr, ExprKind, Place, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Obligation};
@@ -189,13 +189,8 @@ pub(crate) fn limits(protocol: &Protocol, goal: &Goal) -> Vec<String> {
 /// Returns the remark on the numbers that look like statistics, but whose changes count. They may hide a component that only spins.
 fn counted_numbers(protocol: &Protocol, local: &LocalDeadlock) -> Option<String> {
     let mut tested = BTreeSet::new();
-    for body in protocol.bodies() {
-        // The test of a bound is no part of the model.
-        for conjunct in
-            body.guard.conjuncts().into_iter().filter(|conjunct| conjunct.origin == ExprOrigin::Model)
-        {
-            conjunct.visit(&mut |part| tested.extend(part.kind.variable()));
-        }
+    for body in protocol.written_bodies() {
+        body.guard.visit(&mut |part| tested.extend(part.kind.variable()));
     }
 
     let mut names = Vec::new();

@@ -219,7 +219,7 @@ pub fn assigned_except(
     let of_ports = protocol.port_transitions.iter().map(|transition| Some(&transition.arrow));
 
     let mut assigned = BTreeSet::new();
-    for (arrow, body) in of_actions.chain(of_ports).zip_eq(protocol.bodies()) {
+    for (arrow, body) in of_actions.chain(of_ports).zip_eq(protocol.written_bodies()) {
         let is_own =
             |place: &Place| place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
         Statement::visit(&body.block, &mut |statement| {
@@ -342,7 +342,10 @@ impl Watched {
             }
         }
 
-        for constraint in protocol.initial.iter().flat_map(Expr::conjuncts) {
+        // The encoding may simplify a condition, depending on the types of its numbers.
+        let is_encoded = protocol.value_sorts.ideal.is_some();
+        let constraints = if is_encoded { &protocol.value_sorts.ideal_initial } else { &protocol.initial };
+        for constraint in constraints.iter().flat_map(Expr::conjuncts) {
             if constraint.mentions(|id| chosen.contains(&id)) {
                 conditions.push(self.satisfies(protocol, constraint).unwrap_or_else(|| truth(false)));
             }
@@ -366,7 +369,12 @@ impl Watched {
         }
 
         // The name gets the id 0, which is that of the component.
-        Some(Condition::new(protocol, std::slice::from_ref(name), body).ok()?.body)
+        let body = Condition::new(protocol, std::slice::from_ref(name), body).ok()?.body;
+        if protocol.value_sorts.ideal.is_some() {
+            protocol.encoded(&body, std::slice::from_ref(&self.component))
+        } else {
+            Some(body)
+        }
     }
 
     /// Returns the condition that all elements of a variable of the component have a value that `initial` allows.

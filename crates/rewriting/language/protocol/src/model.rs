@@ -422,6 +422,15 @@ impl Protocol {
         self.actions.iter().map(|action| &action.body).chain(ports)
     }
 
+    /// Like [`Protocol::bodies`], but before the encoding of numbers. That drops the branches and the tests that the types decide,
+    /// so the meaning of a property must not depend on its result.
+    pub fn written_bodies(&self) -> Vec<&Body> {
+        match &self.value_sorts.ideal {
+            Some(ideal) => ideal.iter().collect(),
+            None => self.bodies().collect(),
+        }
+    }
+
     /// Calls `each` on every subexpression of the steps, and of the `init` and `final when` conditions.
     pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Expr)) {
         for body in self.bodies() {

@@ -127,10 +127,7 @@ fn have_same_ids(left: &Protocol, right: &Protocol) -> bool {
 
 /// Returns the blocks of all steps, without the effects of bounds.
 pub(super) fn ideal_blocks(protocol: &Protocol) -> Vec<&[Statement]> {
-    match &protocol.value_sorts.ideal {
-        Some(ideal) => ideal.iter().map(|body| &body.block[..]).collect(),
-        None => protocol.bodies().map(|body| &body.block[..]).collect(),
-    }
+    protocol.written_bodies().into_iter().map(|body| &body.block[..]).collect()
 }
 
 /// Returns `model` without the declarations and the assignments of `candidates`.
