@@ -440,7 +440,7 @@ fn a_witness_is_a_whole_record() {
 #[test]
 fn an_open_obligation_shows_numbers() {
     let text =
-        "type Data; var s: seq of Data = []; action put(d: Data) { s += d; } invariant short = #s < 1000;";
+        "type Data; var s: seq of Data = []; action put(d: Data) { s += d; } invariant short = #s < 1000000;";
     let result = serde_json::to_string(&decide(&mut *load(&source(text)), "short")).unwrap();
     assert!(result.contains("open-obligation") && !result.contains("counts at a time"), "{result}");
     assert_decoded(&result);
