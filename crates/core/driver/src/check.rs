@@ -173,8 +173,13 @@ pub fn check_one(
 
 /// Returns a copy of `budget` that is limited to `1 / parts` of the remaining time.
 pub fn share(budget: &Budget, parts: usize) -> Budget {
-    let left = budget.deadline.filter(|_| parts > 1).map(|end| end.saturating_duration_since(Instant::now()));
-    left.map_or_else(|| budget.clone(), |left| budget.within(left.div_f64(parts as f64)))
+    match budget.deadline {
+        Some(end) if parts > 1 => {
+            let left = end.saturating_duration_since(Instant::now());
+            budget.within(left.div_f64(parts as f64))
+        }
+        _ => budget.clone(),
+    }
 }
 
 /// Properties that are decided in one search.
@@ -322,9 +327,9 @@ impl Run<'_, '_> {
         let budget = self.share(open);
         let (requested, implied): (Group, Group) =
             group.iter().partition(|id| self.results.requested.contains(id));
-        let Some(end) = budget.deadline.filter(|_| requested.len() > 1 && self.options.cluster.is_none())
-        else {
-            return self.decide(group, &budget);
+        let end = match budget.deadline {
+            Some(end) if requested.len() > 1 && self.options.cluster.is_none() => end,
+            _ => return self.decide(group, &budget),
         };
 
         let joint = budget.within(end.saturating_duration_since(Instant::now()).mul_f64(JOINT_FRACTION));
@@ -344,7 +349,10 @@ impl Run<'_, '_> {
 
         // The joint search has run out of time, so each open property gets a search of its own.
         let starved = pending.iter().map(|(id, _)| *id).filter(|id| requested.contains(id)).collect_vec();
-        for (position, &id) in starved.iter().enumerate().take_while(|_| budget.check().is_ok()) {
+        for (position, &id) in starved.iter().enumerate() {
+            if budget.check().is_err() {
+                break;
+            }
             let alone = [&[id], implied.as_slice()].concat();
             let left = starved.len() - position;
             for (id, decided) in self.decide(&alone, &share(&budget, left))? {

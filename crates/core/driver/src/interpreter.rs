@@ -331,11 +331,11 @@ impl<'a> CommandInterpreter<'a> {
         let Some(step) = self.simulator.last() else {
             return format!("initial state\n{}", self.state(false));
         };
-        let effect = match self.simulator.values().filter(|_| position > self.simulator.choices()) {
-            Some(values) => {
+        let effect = match self.simulator.values() {
+            Some(values) if position > self.simulator.choices() => {
                 text::changes(self.simulator.variables(), &[], &values, &step, self.margins.indented(4))
             }
-            None => self.state(false),
+            _ => self.state(false),
         };
         self.margins.wrap(&format!("step {position}  {}", step.event.label)) + &effect
     }

@@ -85,12 +85,11 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
         }
     }
 
-    text.extend(
-        result
-            .trace()
-            .filter(|_| result.property.kind != Kind::Equivalence)
-            .map(|found| trace(found, style, INDENT)),
-    );
+    if result.property.kind != Kind::Equivalence
+        && let Some(found) = result.trace()
+    {
+        text += &trace(found, style, INDENT);
+    }
     text.extend(result.remarks.iter().map(|remark| labeled("note", remark)));
     text += &details(&result.details, style);
 
@@ -179,7 +178,9 @@ pub fn claimed_scope(result: &CheckResult) -> String {
 /// Returns the scope of a result, without the parts that do not restrict its claim.
 fn relevant_scope(result: &CheckResult) -> Scope {
     let mut scope = result.scope.clone();
-    scope.settings.fairness.take_if(|_| !matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
+    if !matches!(result.property.kind, Kind::Liveness | Kind::Ltl) {
+        scope.settings.fairness = None;
+    }
 
     // A proof also holds if all actions get the named fairness, but a counterexample may not.
     scope.has_mixed_fairness &= result.verdict() == Verdict::Violated;
@@ -332,7 +333,10 @@ pub fn explanation(explanation: &Explanation, style: &Style) -> String {
     if let count @ 1.. = explanation.invariants.len().saturating_sub(limit(MAX_INVARIANTS)) {
         text += &labeled("note", &omitted(count, "invariant"), style);
     }
-    if let Some(instance) = explanation.instance.as_ref().filter(|_| style.full && !text.is_empty()) {
+    if style.full
+        && !text.is_empty()
+        && let Some(instance) = explanation.instance.as_ref()
+    {
         let legend = format!("the instance is {instance}, and [c s] is 1 if component c is in state s");
         text += &labeled("examples", &legend, style);
     }

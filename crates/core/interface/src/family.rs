@@ -335,11 +335,8 @@ impl Comparison {
     /// Returns the engines that have given no verdict, each with its reason. A sole prover is omitted, since its reason
     /// is that of the result.
     pub fn gaps(&self) -> impl Iterator<Item = (&str, &Unknown)> {
-        let provers = self
-            .provers
-            .iter()
-            .filter(|_| self.provers.len() > 1)
-            .map(|prover| (&prover.engine, &prover.unknown));
+        let listed: &[_] = if self.provers.len() > 1 { &self.provers } else { &[] };
+        let provers = listed.iter().map(|prover| (&prover.engine, &prover.unknown));
         let engines =
             provers.chain(self.emulations.iter().map(|emulation| (&emulation.engine, &emulation.unknown)));
         engines.filter_map(|(engine, unknown)| Some((engine.as_str(), unknown.as_ref()?)))

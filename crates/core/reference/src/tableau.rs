@@ -288,7 +288,9 @@ impl Tableau {
         let mut obligations = Nodes::new();
         for conjunct in closure.conjuncts(negation) {
             // The constant false is an empty pair, but as an obligation it ends the search at once.
-            if let Some(pair) = closure.pair(conjunct, &is_temporal).filter(|_| is_temporal[conjunct]) {
+            if let Some(pair) = closure.pair(conjunct, &is_temporal)
+                && is_temporal[conjunct]
+            {
                 pairs.push(pair);
             } else {
                 obligations.insert(conjunct);

@@ -48,7 +48,9 @@ pub fn truth(finding: Finding<()>) -> Truth {
 /// Removes the settings that cannot affect `property` from `scope`. Fairness excludes no finite run, so it is
 /// irrelevant to safety properties.
 pub fn relevant_scope(mut scope: Scope, property: &Property) -> Scope {
-    scope.settings.fairness.take_if(|_| matches!(property.kind, Kind::Error | Kind::Invariant));
+    if matches!(property.kind, Kind::Error | Kind::Invariant) {
+        scope.settings.fairness = None;
+    }
     scope
 }
 
@@ -61,7 +63,8 @@ pub fn to_result<V>(
     budget: &Budget,
     trace: impl FnOnce(V) -> Result<Trace, Bug>,
 ) -> Decided {
-    let scope = Scope { assumption: finding.assumption.filter(|_| finding.is_proved()), ..scope };
+    let assumption = if finding.is_proved() { finding.assumption } else { None };
+    let scope = Scope { assumption, ..scope };
     let Finding {
         status,
         assumption: _,
@@ -76,7 +79,9 @@ pub fn to_result<V>(
         transcript,
     } = finding;
     let search = plural(states, "state") + if by_symmetry { " up to symmetry" } else { "" };
-    let status = match status.inspect(|status| status.record(&property.name, budget))? {
+    let status = status?;
+    status.record(&property.name, budget);
+    let status = match status {
         Status::Proved(found) => proof(found, search, &mut details).into(),
         Status::Violated(violation) => trace(violation)?.into(),
         Status::Unknown(unknown) => unknown.into(),

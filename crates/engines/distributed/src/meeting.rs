@@ -152,7 +152,9 @@ impl Meeting {
                     return Err(NotMet::Missing(Problem::new(message, help)));
                 }
                 (_, Some(missing)) => {
-                    if let Some(notify) = waiting.take_if(|_| begin.elapsed() > NOTICE) {
+                    if begin.elapsed() > NOTICE
+                        && let Some(notify) = waiting.take()
+                    {
                         notify(&missing);
                     }
                 }

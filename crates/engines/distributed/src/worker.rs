@@ -147,7 +147,9 @@ pub(crate) fn serve(worker: &mut Worker, orders: &Receiver<Order>, events: Sende
                 }
                 input.advance_to(round.time() + 1);
             }
-            Err(TryRecvError::Empty) => _ = worker.step_or_park(None),
+            Err(TryRecvError::Empty) => {
+                worker.step_or_park(None);
+            }
             Err(TryRecvError::Disconnected) => break,
         }
     }

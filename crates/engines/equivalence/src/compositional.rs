@@ -131,7 +131,10 @@ fn violation(lts: &Lts, initial: u32, demand: &Demand, holds: &dyn Fn(u32, Label
         let ends = |state, step: &Transition| along(state, step) && is_bad(step.target, step.label);
         let at_once = sources().find(|state| is_bad(*state, TAU));
         let at_once = at_once.map(|first| Path { first, steps: Vec::new(), cycle: Vec::new() });
-        at_once.or_else(|| lts.edges(ends).next().and_then(|_| search(lts, sources(), along, ends)))
+        at_once.or_else(|| {
+            let has_end = lts.edges(ends).next().is_some();
+            if has_end { search(lts, sources(), along, ends) } else { None }
+        })
     };
 
     match demand {

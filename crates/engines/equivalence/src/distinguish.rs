@@ -153,12 +153,11 @@ impl<'a> Builder<'a, '_> {
             if label == TAU && near.contains(&target) {
                 Part::Diverges(hold)
             } else {
-                let idle = far.iter().copied().filter(|_| label == TAU);
-                Part::Until(
-                    hold,
-                    label,
-                    self.separating(&[target], &targets(label).chain(idle).collect_vec())?,
-                )
+                let mut answered = targets(label).collect_vec();
+                if label == TAU {
+                    answered.extend(far.iter().copied());
+                }
+                Part::Until(hold, label, self.separating(&[target], &answered)?)
             }
         } else {
             let modality = if self.logic == Equivalence::Weak { Part::WeakStep } else { Part::Step };

@@ -37,8 +37,10 @@ pub fn minimize(lts: &Lts, colors: &[u32], kind: Bisimulation, budget: &Budget) 
     let mut color_of = vec![None; lts.states()];
     let mut members = blocks.iter().zip(colors);
     let keeps_colors = members.all(|(block, color)| *color_of[*block as usize].get_or_insert(color) == color);
-    let checked = quotient(lts, &blocks, kind, budget)?.filter(|_| keeps_colors);
-    Ok(Minimized { lts: checked.ok_or(Error::Rejected("a bisimulation"))?, blocks })
+    match quotient(lts, &blocks, kind, budget)? {
+        Some(lts) if keeps_colors => Ok(Minimized { lts, blocks }),
+        _ => Err(Error::Rejected("a bisimulation")),
+    }
 }
 
 /// Returns the block of each state in the coarsest bisimulation that respects `colors`.
@@ -214,13 +216,11 @@ impl Refinement {
         let mut is_new = |node: &u32| std::mem::replace(&mut keys[*node as usize], 0) == CLEAN;
         let sources = moved.iter().flat_map(|node| self.predecessors.of(*node)).map(|edge| edge.to);
         // The inert steps of a node that has moved may no longer be inert.
-        let mut dirty = moved
-            .iter()
-            .copied()
-            .filter(|_| self.is_branching)
-            .chain(sources)
-            .filter(&mut is_new)
-            .collect_vec();
+        let mut dirty = Vec::new();
+        if self.is_branching {
+            dirty.extend(moved.iter().copied().filter(&mut is_new));
+        }
+        dirty.extend(sources.filter(&mut is_new));
 
         // A node inherits the signatures of its inert successors, so changes propagate backward.
         let mut next = 0;

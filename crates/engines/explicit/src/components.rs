@@ -102,7 +102,7 @@ pub(crate) fn visit(
             continue;
         }
         let mut suffices = search.enter(graph, Pending { target, summary: 0 }, banned, visitor)?;
-        while let Some(frame) = search.path.last().filter(|_| !suffices) {
+        while !suffices && let Some(frame) = search.path.last() {
             if visitor.is_over() {
                 return Ok(false);
             }

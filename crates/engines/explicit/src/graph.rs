@@ -254,7 +254,9 @@ impl<'a> Graph<'a> {
     fn without_violation(&mut self) -> Result<SearchResult, Stop> {
         let is_preferred =
             self.has_fault && self.prefers_faults && self.incomplete == Some(Incomplete::States);
-        if let Some(incomplete) = self.incomplete.filter(|_| !is_preferred) {
+        if let Some(incomplete) = self.incomplete
+            && !is_preferred
+        {
             return Ok(SearchResult::Unknown(incomplete));
         }
         if !self.has_fault {

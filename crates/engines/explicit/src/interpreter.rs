@@ -506,7 +506,10 @@ fn split_guards(program: &Commands, budget: &Budget) -> Result<Vec<Guard>, Stop>
 fn test_of(condition: &Expression, slots: &IndexVec<VariableId, Values>) -> Option<(FieldId, Vec<Value>)> {
     let mut has_definition = false;
     condition.atoms(&mut |atom| has_definition |= !matches!(atom, Reference::Variable(_)));
-    let slot = variables(condition).into_iter().exactly_one().ok().filter(|_| !has_definition)?;
+    if has_definition {
+        return None;
+    }
+    let slot = variables(condition).into_iter().exactly_one().ok()?;
 
     let is_allowed = |value| evaluate(condition, |_| value) != 0;
     let codes = match (slots.get(VariableId::new(slot))?, condition) {
@@ -518,7 +521,10 @@ fn test_of(condition: &Expression, slots: &IndexVec<VariableId, Values>) -> Opti
         }
         (Values::Range(low, high), Expression::Binary(Operator::Equal, both)) => {
             let [Expression::Atom(_), Expression::Constant(value)] = &**both else { return None };
-            let code = u32::try_from(value.abs_diff(*low)).ok().filter(|_| (low..=high).contains(&value))?;
+            if !(low..=high).contains(&value) {
+                return None;
+            }
+            let code = u32::try_from(value.abs_diff(*low)).ok()?;
             vec![code as usize]
         }
         _ => return None,

@@ -178,9 +178,11 @@ fn split(formula: &Formula<Atom>) -> (Vec<Assumption>, Formula<Atom>) {
     let mut assumptions = Vec::new();
     let mut rest = Vec::new();
     for conjunct in &conjuncts {
-        match conjunct.assumption().filter(|_| conjuncts.len() > 1 && assumptions.len() < IN_WORD as usize) {
-            Some(assumption) => assumptions.push(assumption),
-            None => rest.push(conjunct.to_formula()),
+        match conjunct.assumption() {
+            Some(assumption) if conjuncts.len() > 1 && assumptions.len() < IN_WORD as usize => {
+                assumptions.push(assumption)
+            }
+            _ => rest.push(conjunct.to_formula()),
         }
     }
     if assumptions.is_empty() {

@@ -333,7 +333,9 @@ impl Cursor<'_> {
                 }
                 assumed = read(product, at, step_letter, moves);
             }
-            if let Some(frontier) = product.frontier.as_ref().filter(|_| moves.is_empty()) {
+            if let Some(frontier) = product.frontier.as_ref()
+                && moves.is_empty()
+            {
                 let target = Packed::from_words(&target[..product.state_words]);
                 frontier.lock().unwrap_or_else(PoisonError::into_inner).insert(target);
             }

@@ -35,7 +35,9 @@ pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) ->
         Some(_) => search(&FreeRepeats(product), goals, limits),
         None => search(product, goals, limits),
     };
-    if let Some(run) = reached.goals[0].run.as_mut().filter(|_| limits.depth.is_some()) {
+    if limits.depth.is_some()
+        && let Some(run) = reached.goals[0].run.as_mut()
+    {
         let last = run.positions[run.positions.len() - 1].0.words();
         if product.cursor().successors(last, None, &mut |_, _| ControlFlow::Continue(())).halt
             != Some(VIOLATION)
@@ -145,8 +147,10 @@ impl Source for Product<'_> {
         let mut pairs = Vec::new();
         let mut cursor = self.cursor();
         self.initial_pairs(|pair| pairs.push(Packed::from_words(pair)));
-        for pair in pairs.iter_mut().filter(|_| self.monitor.is_history()) {
-            cursor.arrive(pair.words_mut());
+        if self.monitor.is_history() {
+            for pair in &mut pairs {
+                cursor.arrive(pair.words_mut());
+            }
         }
         pairs
     }

@@ -104,7 +104,9 @@ impl<T: Labeled> TransitionSystem for Stored<'_, T> {
     ) -> Expanded {
         let mut flow = ControlFlow::Continue(());
         self.steps(from, scratch, &mut |step| {
-            if let Some(target) = step.target.filter(|_| flow.is_continue()) {
+            if flow.is_continue()
+                && let Some(target) = step.target
+            {
                 flow = each(step.action, target.clone());
             }
         })

@@ -175,8 +175,10 @@ fn from(
                 None if last.successors.is_empty() => {}
                 None => return Err(Mismatch::Open),
                 Some(start) => {
-                    let first = moments.get(start).filter(|_| start < steps.len());
-                    let first = first.ok_or(Mismatch::OpenLoop)?;
+                    if start >= steps.len() {
+                        return Err(Mismatch::OpenLoop);
+                    }
+                    let first = moments.get(start).ok_or(Mismatch::OpenLoop)?;
                     // Two turns are equivalent if they pass to the same agent.
                     if (&first.state, first.actor) != (&last.state, last.actor) {
                         return Err(Mismatch::OpenLoop);

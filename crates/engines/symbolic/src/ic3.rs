@@ -208,8 +208,11 @@ impl Search<'_> {
             solver.add([early]);
         }
         // Frame 0 is the initial state.
-        let set =
-            (0..self.latches.len()).filter(|_| level == 0).map(|latch| vec![(latch, true)]).collect_vec();
+        let set = if level == 0 {
+            (0..self.latches.len()).map(|latch| vec![(latch, true)]).collect_vec()
+        } else {
+            Vec::new()
+        };
         for cube in self.frames[level..].iter().flat_map(|frame| &frame.cubes).chain(&set) {
             let clause = solver.excluding(self.machine, &self.latches, cube);
             solver.add(clause);

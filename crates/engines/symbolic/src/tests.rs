@@ -73,7 +73,12 @@ fn structure(random: &mut Random, steps: usize) -> Structure {
     structure.arrays.push(Array { name: "x".to_owned(), first: VariableId::new(0), count: 3 });
     let label = structure.labels.push("step".to_owned());
     for _ in 0..steps {
-        let targets = (0..3).filter(|_| random.below(5) < 2).collect_vec();
+        let mut targets = Vec::new();
+        for at in 0..3 {
+            if random.below(5) < 2 {
+                targets.push(at);
+            }
+        }
         let assignments =
             targets.into_iter().map(|at| (VariableId::new(at), expression(random, 2))).collect();
         let triple =

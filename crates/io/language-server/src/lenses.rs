@@ -57,13 +57,14 @@ pub(crate) fn lenses(document: &Document, reports: &Reports) -> Vec<CodeLens> {
             "not checked: parameters need values, as in `paramcheck {} {values}`",
             document.source.name
         );
-        return analysis
-            .properties
-            .iter()
-            .take(MAX_UNCHECKED)
-            .take_while(|_| allowance.admits(0, title.len()))
-            .map(|anchor| lens(anchor, label(title.clone())))
-            .collect();
+        let mut lenses = Vec::new();
+        for anchor in analysis.properties.iter().take(MAX_UNCHECKED) {
+            if !allowance.admits(0, title.len()) {
+                break;
+            }
+            lenses.push(lens(anchor, label(title.clone())));
+        }
+        return lenses;
     }
 
     let mut progress = |anchor: &Anchor| match reports.get(&anchor.name).and_then(Option::as_ref) {

@@ -24,10 +24,14 @@ fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occu
 /// Returns the locations of as many occurrences as fit in a response.
 fn locations<'a>(document: &Document, found: impl Iterator<Item = &'a Occurrence>) -> Vec<Location> {
     let mut allowance = document.allowance();
-    found
-        .take_while(|_| allowance.admits(1, 0))
-        .map(|occurrence| document.location(occurrence.span))
-        .collect()
+    let mut locations = Vec::new();
+    for occurrence in found {
+        if !allowance.admits(1, 0) {
+            break;
+        }
+        locations.push(document.location(occurrence.span));
+    }
+    locations
 }
 
 /// Returns the definitions of the name at `offset`, or its first use if it has no definition.
@@ -57,7 +61,14 @@ pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHigh
         }),
     };
     let mut allowance = document.allowance();
-    occurrences(document, offset).take_while(|_| allowance.admits(0, 0)).map(highlight).collect()
+    let mut highlights = Vec::new();
+    for occurrence in occurrences(document, offset) {
+        if !allowance.admits(0, 0) {
+            break;
+        }
+        highlights.push(highlight(occurrence));
+    }
+    highlights
 }
 
 /// Returns the declarations of a document as a two-level tree.
@@ -80,9 +91,11 @@ pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
             selection_range: document.range(declaration.selection),
             children: None,
         };
-        match outline.last_mut().filter(|_| declaration.span.end <= outer.end) {
-            Some(parent) => parent.children.get_or_insert_default().push(symbol),
-            None => {
+        match outline.last_mut() {
+            Some(parent) if declaration.span.end <= outer.end => {
+                parent.children.get_or_insert_default().push(symbol)
+            }
+            _ => {
                 outer = declaration.span;
                 outline.push(symbol);
             }

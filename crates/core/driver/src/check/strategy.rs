@@ -151,7 +151,9 @@ impl Task {
                 self.attempts.retain(|earlier| result.engines.iter().all(|run| run.engine != earlier.engine));
                 for mut run in result.engines.iter().cloned() {
                     // The limit of a turn is neither the user's nor the default.
-                    if let Some(unknown) = run.unknown.as_mut().filter(|_| work.is_some()) {
+                    if work.is_some()
+                        && let Some(unknown) = run.unknown.as_mut()
+                    {
                         unknown.text = unknown.text.replace("(--max-states)", "in its last turn");
                     }
                     self.attempts.push(run);
@@ -345,7 +347,10 @@ fn settle_faults(
     let (mut faults, mut open): (Vec<_>, Vec<_>) = tasks.iter_mut().partition(|task| task.is_about_faults);
     open.retain(|task| task.is_open());
     let is_due = !open.is_empty() && open.iter().all(|task| task.awaits_faults());
-    let Some(fault) = faults.pop().filter(|_| is_due) else { return Ok(ControlFlow::Continue(())) };
+    if !is_due {
+        return Ok(ControlFlow::Continue(()));
+    }
+    let Some(fault) = faults.pop() else { return Ok(ControlFlow::Continue(())) };
 
     let earlier = fault.elapsed;
     let text = "the default limit of work was reached; --max-states or --engine searches further";

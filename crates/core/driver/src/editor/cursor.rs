@@ -31,8 +31,9 @@ impl<'a> Cursor<'a> {
         let lexed = lex(vocabulary, text);
         let is_inside = |comment: &Comment| {
             // The span of a line comment excludes trailing blanks.
-            let gap = text.get(comment.span.end..offset).filter(|_| comment.is_line);
-            let is_after = gap.is_some_and(|gap| gap.trim_start_matches([' ', '\t']).is_empty());
+            let gap = text.get(comment.span.end..offset);
+            let is_after =
+                comment.is_line && gap.is_some_and(|gap| gap.trim_start_matches([' ', '\t']).is_empty());
             comment.span.start < offset && (offset <= comment.span.end || is_after)
         };
         if lexed.comments.iter().any(is_inside) {
@@ -88,7 +89,9 @@ impl<'a> Cursor<'a> {
     /// Like [`Cursor::add`], and shows `ty` in the description unless it is empty.
     pub fn add_typed(&mut self, kind: SymbolKind, parent: &str, name: &str, ty: &str) {
         self.add(kind, parent, name);
-        if let Some(completion) = self.completions.last_mut().filter(|_| !ty.is_empty()) {
+        if !ty.is_empty()
+            && let Some(completion) = self.completions.last_mut()
+        {
             completion.detail = format!("{}: {ty}", completion.detail);
         }
     }

@@ -125,7 +125,9 @@ impl<S: Observable> Space<S> {
         budget: &Budget,
     ) -> Result<Decision<S::State, S::Step>, Incomplete> {
         // In this case, even initial states may be missing.
-        if let Some(reason) = self.incomplete.filter(|_| self.graph.expanded == 0) {
+        if let Some(reason) = self.incomplete
+            && self.graph.expanded == 0
+        {
             return Err(reason);
         }
 

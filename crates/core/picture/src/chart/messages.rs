@@ -53,7 +53,7 @@ pub(super) fn deliveries(trace: &Trace) -> Vec<Delivery<'_>> {
         let likeliest =
             agents(trace, taken).min_by_key(|&agent| (!is_changed(trace, agent, taken), agent == sender));
         let is_mailbox = !owner.is_empty() && owner != sender;
-        let likeliest = likeliest.filter(|_| !is_mailbox && !is_dropped(trace, &message));
+        let likeliest = if is_mailbox || is_dropped(trace, &message) { None } else { likeliest };
         let mut receiver = *actors.entry(taken).or_insert(likeliest.unwrap_or(owner));
 
         // If only one end is a component, both steps may name it, but just one changes it.

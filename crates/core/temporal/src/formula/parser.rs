@@ -146,7 +146,7 @@ impl Seen {
                 inner.depth <= 1 && inner.formula.parts().count() <= 1 && !inner.formula.is_temporal();
             let formula = build(inner.formula);
             let has_open_always = is_literal && matches!(formula, Formula::Unary(Unary::Globally, _));
-            let initial = inner.initial.filter(|_| !formula.is_temporal());
+            let initial = if formula.is_temporal() { None } else { inner.initial };
             Operand { initial, has_open_always, ..self.operand(formula, span, inner.depth + 1) }
         }))
     }

@@ -181,5 +181,6 @@ fn counterexample(program: &Program<'_>, trace: &Output, budget: &Budget) -> Opt
     let finite = Counterexample::finite(initial, steps);
     let is_violation = replay(program, &finite, &budget.for_evidence()).is_ok();
     // A lasso that does not replay either is returned too, so that the caller can report the mismatch.
-    Some(Counterexample { loop_start: saved.filter(|_| !is_violation), ..finite })
+    let loop_start = if is_violation { None } else { saved };
+    Some(Counterexample { loop_start, ..finite })
 }

@@ -93,7 +93,7 @@ impl<'a> Plan<'a> {
 
         let wakers = Wakers::new(structure);
         let is_needed = has_choice || structure.steps().any(|(_, triple)| wakers.wakes(triple));
-        let silent = structure.silent().map(|(id, _)| id).filter(|_| is_needed).collect();
+        let silent = if is_needed { structure.silent().map(|(id, _)| id).collect() } else { Vec::new() };
 
         Ok(Plan {
             structure,

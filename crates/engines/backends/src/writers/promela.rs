@@ -169,17 +169,21 @@ impl<'a> Writer<'a> {
             text += "-m sets the maximum search depth; Spin reports if it is too small.\n";
         }
 
-        for query in plan.queries.iter().filter(|_| plan.legend.is_none()) {
-            let (how, kind) = match query.demand {
-                Demand::Never(_) => {
-                    ("-bfs -m1000000 -DSAFETY", "the condition is reachable (finds a shortest path)")
-                }
-                Demand::Eventually(_) | Demand::Recoverable { .. } => {
-                    ("-a -m1000000", "a run avoids the condition forever")
-                }
-            };
-            let _ =
-                write!(text, "\nTo check whether {kind}:\n  spin -search {how} -DNOREDUCE {vector}FILE\n");
+        if plan.legend.is_none() {
+            for query in plan.queries {
+                let (how, kind) = match query.demand {
+                    Demand::Never(_) => {
+                        ("-bfs -m1000000 -DSAFETY", "the condition is reachable (finds a shortest path)")
+                    }
+                    Demand::Eventually(_) | Demand::Recoverable { .. } => {
+                        ("-a -m1000000", "a run avoids the condition forever")
+                    }
+                };
+                let _ = write!(
+                    text,
+                    "\nTo check whether {kind}:\n  spin -search {how} -DNOREDUCE {vector}FILE\n"
+                );
+            }
         }
 
         text += "To print the counterexample as triple numbers:\n  spin -t FILE\n";

@@ -76,8 +76,10 @@ impl<'a> Terms<'a> {
             }
         }
 
-        let agents = structure.agents.iter().filter(|_| plan.takes_turns || plan.is_fair());
-        let able = agents.map(|agent| names.take(&format!("able_{}", agent.name))).collect();
+        let mut able = Vec::new();
+        if plan.takes_turns || plan.is_fair() {
+            able.extend(structure.agents.iter().map(|agent| names.take(&format!("able_{}", agent.name))));
+        }
         let mut offers = Offers::new(structure);
         offers.name(|counter, offer| names.take(&format!("at_{}_{}", offer.0, counters[counter])));
         let [did, turn, stuck, terminated] =

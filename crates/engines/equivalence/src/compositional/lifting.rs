@@ -60,10 +60,11 @@ pub(super) fn run(
     let mut loop_start = None;
     while !path.cycle.is_empty() && loop_start.is_none() {
         loop_start = starts.insert(lifting.states.clone(), lifting.steps.len());
-        path.cycle
-            .iter()
-            .filter(|_| loop_start.is_none())
-            .try_for_each(|step| lifting.fire(whole, step).map(drop))?;
+        if loop_start.is_none() {
+            for step in &path.cycle {
+                lifting.fire(whole, step)?;
+            }
+        }
     }
 
     Ok(Outcome::Violated(Counterexample { initial: Some(state.values), steps: lifting.steps, loop_start }))

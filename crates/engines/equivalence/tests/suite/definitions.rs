@@ -87,11 +87,13 @@ impl Naive<'_> {
         let mut seen = BTreeSet::new();
         let mut open = vec![initial.map(|it| States::from([it]))];
         while let Some(sets) = open.pop() {
-            for label in self.0.labels.indices().filter(|_| !seen.contains(&sets)) {
-                open.push(
-                    sets.each_ref()
-                        .map(|set| if is_weak { self.weak(set, label) } else { self.post(set, label) }),
-                );
+            if !seen.contains(&sets) {
+                for label in self.0.labels.indices() {
+                    open.push(
+                        sets.each_ref()
+                            .map(|set| if is_weak { self.weak(set, label) } else { self.post(set, label) }),
+                    );
+                }
             }
             seen.insert(sets);
         }

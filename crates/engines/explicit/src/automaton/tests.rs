@@ -155,9 +155,11 @@ fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
         let length = 1 + random.below(5) as usize;
         let letters = (0..length).map(|_| {
             let mut letter = vec![0; words(atoms)];
-            (0..6)
-                .filter(|_| random.below(2) == 0)
-                .for_each(|atom| paramcheck_temporal::letter::set(&mut letter, spread(Atom(atom))));
+            for atom in 0..6 {
+                if random.below(2) == 0 {
+                    paramcheck_temporal::letter::set(&mut letter, spread(Atom(atom)));
+                }
+            }
             letter
         });
         let letters: Vec<Vec<u64>> = letters.collect();

@@ -91,17 +91,18 @@ impl<T: TransitionSystem> Search<'_, T> {
         let kept = self.job.meet(Ok(vec![levels as u64]), self.budget)?.concat().into_iter().min();
         let kept = kept.ok_or(Stop::Lost)? as usize;
 
-        match checkpoints.filter(|_| kept > 0) {
-            Some(checkpoints) => self.resume(checkpoints, kept)?,
-            None => {
-                self.partitions.iter_mut().for_each(|partition| partition.start(&initial, self.job.shape()))
-            }
+        match checkpoints {
+            Some(checkpoints) if kept > 0 => self.resume(checkpoints, kept)?,
+            _ => self.partitions.iter_mut().for_each(|partition| partition.start(&initial, self.job.shape())),
         }
         drop(initial);
         self.add_up()?;
 
         while self.tally.stop.is_none() {
-            if let Some(checkpoints) = checkpoints.filter(|_| self.level >= kept && !self.tally.is_cut) {
+            if let Some(checkpoints) = checkpoints
+                && self.level >= kept
+                && !self.tally.is_cut
+            {
                 let job = self.job.name;
                 let level = self.level;
                 let tally = self.tally.to_words();
@@ -237,13 +238,9 @@ impl<T: TransitionSystem> Search<'_, T> {
         });
         let mut goals: Vec<_> = unpacked.collect();
 
-        let traces = goals.iter().zip(self.goals).map(|(found, goal)| {
-            found
-                .first
-                .clone()
-                .filter(|_| goal.role != Role::Counted)
-                .map(|(level, state)| self.trace(level, state))
-                .transpose()
+        let traces = goals.iter().zip(self.goals).map(|(found, goal)| match &found.first {
+            Some((level, state)) if goal.role != Role::Counted => self.trace(*level, state.clone()).map(Some),
+            _ => Ok(None),
         });
         let (end, traces) =
             match if end == End::Stopped(Stop::Lost) { Err(Stop::Lost) } else { traces.collect() } {

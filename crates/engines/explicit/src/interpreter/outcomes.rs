@@ -257,10 +257,12 @@ impl Interpreter {
             fits &= self.apply(&self.program.joins[*join], joining, next, target.words_mut());
         }
 
-        for sort in self.sorts.iter().filter(|_| compiled.renames) {
-            sort.renumber(next, order);
-            for slot in &sort.slots {
-                fits &= self.set(target.words_mut(), slot.index(), next[slot.index()]);
+        if compiled.renames {
+            for sort in &self.sorts {
+                sort.renumber(next, order);
+                for slot in &sort.slots {
+                    fits &= self.set(target.words_mut(), slot.index(), next[slot.index()]);
+                }
             }
         }
 

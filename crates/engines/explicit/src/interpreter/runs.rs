@@ -298,7 +298,10 @@ impl<'a> Runs<'a> {
 }
 
 fn unless_cut(expanded: Expanded) -> Result<Expanded, Halt> {
-    expanded.halt.filter(|_| expanded.is_cut()).map_or(Ok(expanded), Err)
+    match expanded.halt {
+        Some(halt) if expanded.is_cut() => Err(halt),
+        _ => Ok(expanded),
+    }
 }
 
 impl TransitionSystem for Runs<'_> {

@@ -126,7 +126,9 @@ fn faults_and_limits_give_no_false_verdict() {
         }
         let mut system = whole.clone();
         for step in system.steps.iter_mut().flatten() {
-            step.target.take_if(|_| random.below(5) == 0);
+            if step.target.is_some() && random.below(5) == 0 {
+                step.target = None;
+            }
         }
         let order = [Order::DepthFirst, Order::NearestFirst][random.below(2) as usize];
         let limits = Limits {

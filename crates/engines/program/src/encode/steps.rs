@@ -213,7 +213,10 @@ impl Encoder<'_> {
         chosen: &mut Chosen,
         writes: &mut Writes,
     ) -> Result<(), NoEncoding> {
-        for effect in effects.iter().filter(|_| *path != FALSE) {
+        if *path == FALSE {
+            return Ok(());
+        }
+        for effect in effects {
             self.charge(path.size())?;
             match effect {
                 Effect::Set(slot, value) => {

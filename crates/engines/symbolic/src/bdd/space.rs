@@ -104,7 +104,10 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     }
 
     fn filter_from(&mut self, set: Node, parts: &[(u32, Node)], memo: &mut Memo) -> Result<Node, Stop> {
-        let Some((&(top, part), below)) = parts.split_first().filter(|_| set != Node::FALSE) else {
+        if set == Node::FALSE {
+            return Ok(set);
+        }
+        let Some((&(top, part), below)) = parts.split_first() else {
             return Ok(set);
         };
         let key = (set, part, parts.len() as u32);
@@ -158,8 +161,10 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         memo: &mut Memo,
     ) -> Result<Node, Stop> {
         let (mut set, within, group) = key;
-        let Some(&(top, _)) = self.groups.get(group as usize).filter(|_| set != Node::FALSE && set != within)
-        else {
+        if set == Node::FALSE || set == within {
+            return Ok(set);
+        }
+        let Some(&(top, _)) = self.groups.get(group as usize) else {
             return Ok(set);
         };
         if let Some(known) = memo.get(&key) {

@@ -21,7 +21,9 @@ pub(super) fn check(machine: &Sequential, cubes: &[Cube], budget: &Budget) -> Re
     solver.cb_mut().set_stop(move || solver_budget.check().is_err());
     let variables = machine.graph.gates.iter().map(|_| solver.new_var_default()).collect_vec();
     let lit = |literal: Literal| Lit::new(variables[literal.gate()], !literal.is_negated());
-    let mut add = |mut clause: Vec<Lit>| _ = solver.add_clause_reuse(&mut clause);
+    let mut add = |mut clause: Vec<Lit>| {
+        solver.add_clause_reuse(&mut clause);
+    };
 
     // The Tseitin encoding of the gates, followed by the clauses as assumptions about the current state.
     add(vec![lit(Literal::TRUE)]);

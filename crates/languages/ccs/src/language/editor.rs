@@ -45,15 +45,19 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
     for item in &model.items {
         match item {
             Item::Definition(definition) => {
-                _ = builder.declare(PROCESS, "", &definition.name, definition.span)
+                builder.declare(PROCESS, "", &definition.name, definition.span);
             }
-            Item::Set(set) => _ = builder.declare(PROCESS, "", &set.name, set.span),
+            Item::Set(set) => {
+                builder.declare(PROCESS, "", &set.name, set.span);
+            }
             Item::System(system) => {
                 builder.declare_unnamed(SYSTEM, "system", system.span);
                 builder.set_system(system.span);
             }
             Item::Check(check) => match &check.name {
-                Some(name) => _ = builder.declare(PROPERTY, "", name, check.span),
+                Some(name) => {
+                    builder.declare(PROPERTY, "", name, check.span);
+                }
                 None => builder.declare_unnamed(PROPERTY, "deadlock", check.span),
             },
         }

@@ -65,8 +65,9 @@ impl Finite for ProcessModel {
             Some(property) => query_of_check(self.check(property)?),
             None => Some(export::no_query()),
         };
-        let Some(query) = query.filter(|_| request.max_steps.is_none()) else {
-            return commands::program(self.translate(request.integers, budget)?, request, budget);
+        let query = match query {
+            Some(query) if request.max_steps.is_none() => query,
+            _ => return commands::program(self.translate(request.integers, budget)?, request, budget),
         };
         let structure = encode(&self.system, budget).map_err(not_encoded)?;
         let decoder = Box::new(OfTriples { model: self, property: request.property });
@@ -213,7 +214,10 @@ impl Translation for Translated<'_> {
 
     /// Points out the actions that a proved property mentions, but that no state offers.
     fn review(&self, property: PropertyId, finding: &mut Finding<Trace>, probe: Probe<'_>, _: &Budget) {
-        let Some(check) = self.model.check(property).ok().filter(|_| finding.is_proved()) else { return };
+        if !finding.is_proved() {
+            return;
+        }
+        let Ok(check) = self.model.check(property) else { return };
         let mut names = Vec::new();
         for labels in mentioned_in(&check.goal).into_iter().take(MAX_PROBED) {
             let name = show::action(&self.model.system, &labels);

@@ -150,7 +150,9 @@ impl Locations<'_> {
     fn name(&mut self, counter: CounterId, term: TermId, next: ContinuationId) -> String {
         let mut terms = vec![term];
         let mut after = self.positions.continuations[next];
-        while let Some((term, _, next)) = after.filter(|_| terms.len() < FOLLOWING) {
+        while terms.len() < FOLLOWING
+            && let Some((term, _, next)) = after
+        {
             terms.push(term);
             after = self.positions.continuations[next];
         }

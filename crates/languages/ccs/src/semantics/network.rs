@@ -300,8 +300,11 @@ fn joint<T: Copy + Ord>(
         let mut changes: Vec<(u32, T)> =
             chosen.iter().flat_map(|step| step.changes.iter().copied()).collect();
         changes.sort();
-        let synchronized =
-            chosen.iter().map(|step| step.label).min().filter(|_| chosen.len() > 1 && label == tau());
+        let synchronized = if chosen.len() > 1 && label == tau() {
+            chosen.iter().map(|step| step.label).min()
+        } else {
+            None
+        };
         let via = synchronized.or(chosen.iter().find_map(|step| step.via));
         result.push(Step { label, changes, via });
     })?;

@@ -44,7 +44,7 @@ pub(crate) fn lower(model: &Model, language: Language) -> Lowered {
     let system = system(model, language, &mut report);
     let mut diagnostics = report.diagnostics;
     diagnostics.sort_by_key(Diagnostic::span);
-    let system = system.filter(|_| !diagnostics.iter().any(Diagnostic::is_error));
+    let system = if diagnostics.iter().any(Diagnostic::is_error) { None } else { system };
     Lowered { system, diagnostics }
 }
 

@@ -90,7 +90,9 @@ fn ask(
     let (result, outputs) = said(backend, program);
     match result {
         BackendResult::Proved => {
-            if let Some(states) = states.filter(|_| backend.about().name == "spin") {
+            if let Some(states) = states
+                && backend.about().name == "spin"
+            {
                 let stored = format!("{states} states, stored");
                 assert!(outputs[2].stdout.contains(&stored), "{context}: {stored}\n{}", outputs[2].stdout);
             }

@@ -86,7 +86,8 @@ fn the_corpus_has_the_right_sizes() {
 fn verdict(name: &str, text: &str, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
     let result = reference(&*scheduled(text, language_of(Path::new(name)), schedule), &check.name);
     let is_lasso = result.trace().is_some_and(|trace| matches!(trace.end, End::Loop { .. }));
-    (result.verdict().name(), steps(&result).filter(|_| !is_lasso))
+    let length = if is_lasso { None } else { steps(&result) };
+    (result.verdict().name(), length)
 }
 
 #[test]

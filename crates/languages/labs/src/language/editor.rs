@@ -246,7 +246,9 @@ impl<'a> Indexer<'a> {
         let scope = self.builder.enter();
         match &expr.kind {
             ExprKind::Number(_) | ExprKind::Truth(_) | ExprKind::Id(None) => {}
-            ExprKind::Extern(text) => _ = self.builder.mention(PARAMETER, "", Name { text, span: expr.span }),
+            ExprKind::Extern(text) => {
+                self.builder.mention(PARAMETER, "", Name { text, span: expr.span });
+            }
             ExprKind::Id(Some(owner)) => self.owner(owner),
             ExprKind::Reference(reference) => {
                 match &reference.of {

@@ -163,7 +163,7 @@ impl LabsModel {
 
     fn define_named(&mut self, text: &str) -> Defined {
         let (parsed, mut diagnostics) = parser::parse_property(text);
-        let parsed = parsed.filter(|_| !diagnostics.iter().any(Diagnostic::is_error));
+        let parsed = if diagnostics.iter().any(Diagnostic::is_error) { None } else { parsed };
         let mut property = None;
         match parsed.map(|parsed| lower::property(&self.system, &parsed)) {
             Some(Ok((written, warnings))) => {

@@ -170,8 +170,11 @@ impl Machine<'_> {
         while let Some(parent) = agent.components[at].parent {
             let component = &agent.components[parent];
             let has_ended = |child: &ComponentId| agent.location(&scratch.fields, *child).index() == 0;
-            let joined = component.locations[agent.location(&scratch.fields, parent)].joined;
-            let Some(joined) = joined.filter(|_| component.children.iter().all(has_ended)) else { return };
+            let location = agent.location(&scratch.fields, parent);
+            let Some(joined) = component.locations[location].joined else { return };
+            if !component.children.iter().all(has_ended) {
+                return;
+            }
             scratch.set(agent.counter.offset(parent.index()), joined.word());
             at = parent;
         }

@@ -210,7 +210,7 @@ impl<'a> Check<'a> {
                     let both = [*sender, *receiver].map(|agent| self.classes[agent.index()]);
                     self.left = self.left.checked_sub(1).ok_or(Rejection::TooMuch)?;
                     let mut receives = false;
-                    if let Some(known) = known.get(&both).filter(|_| is_general) {
+                    if is_general && let Some(known) = known.get(&both) {
                         receives = *known;
                     } else {
                         self.each(system.size(link), |choices| {

@@ -400,7 +400,10 @@ impl<'a> Stepper<'a> {
         for edge in self.control.edges(before.terms[agent.index()]).ok()? {
             let mut choices = Choices::default();
             loop {
-                left = left.checked_sub(1).filter(|_| !self.is_out_of_budget())?;
+                left = left.checked_sub(1)?;
+                if self.is_out_of_budget() {
+                    return None;
+                }
                 if self.outcome(before, agent, &edge, &mut choices).as_ref() == Some(after) {
                     let left_out = edge.guards.iter().rev().find(|(_, is_positive)| !is_positive);
                     let action = edge.action.map(|action| self.system.actions[action].span);

@@ -147,7 +147,8 @@ impl Search<'_> {
         for &(guard, is_positive) in &edge.guards {
             let guard = &system.guards[guard];
             let value = evaluator.value(&guard.condition, choices);
-            self.record(guard.span, choices.undefined.take().filter(|_| value == Ok(None)));
+            let undefined = choices.undefined.take();
+            self.record(guard.span, if value == Ok(None) { undefined } else { None });
             if value.map(|value| value.is_some_and(|value| value != 0)) != Ok(is_positive) {
                 return;
             }
@@ -155,7 +156,7 @@ impl Search<'_> {
         if let Some(action) = edge.action.map(|action| &system.actions[action]) {
             let is_disabled =
                 self.stepper.execute(action, agent, &mut state.store.cells.clone(), choices) == Ok(false);
-            self.record(action.span, choices.undefined.filter(|_| is_disabled));
+            self.record(action.span, if is_disabled { choices.undefined } else { None });
         }
     }
 

@@ -83,7 +83,8 @@ pub(crate) fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {
     diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
     // An error that recurs for many agents or agent types is reported once.
     diagnostics.dedup();
-    Lowered { system: system.filter(|_| is_error_free(&diagnostics)), diagnostics }
+    let system = if is_error_free(&diagnostics) { system } else { None };
+    Lowered { system, diagnostics }
 }
 
 /// Lowers a property of `system` that was given outside its file. Returns the property and any warnings.
@@ -96,9 +97,9 @@ pub fn property(
 ) -> Result<(model::Property, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut diagnostics = Vec::new();
     let lowered = property::property(system, property, &mut diagnostics);
-    match lowered.filter(|_| is_error_free(&diagnostics)) {
-        Some(property) => Ok((property, diagnostics)),
-        None => Err(diagnostics),
+    match lowered {
+        Some(property) if is_error_free(&diagnostics) => Ok((property, diagnostics)),
+        _ => Err(diagnostics),
     }
 }
 

@@ -126,10 +126,12 @@ fn c_programs_follow_the_reference_semantics() {
         let file = format!("program{}.c", files.len());
         std::fs::write(folder.path().join(&file), text).unwrap();
         // With `is_sync`, messages are part of the steps, so the output alone cannot be replayed.
-        for seed in (1..4).filter(|_| !rules.is_sync) {
-            let mut tcc = tool("tcc");
-            let call = tcc.current_dir(folder.path()).args(["-run", &file, &seed.to_string(), "40"]);
-            steps += replay(what, system, rules, &own, &output(call));
+        if !rules.is_sync {
+            for seed in 1..4 {
+                let mut tcc = tool("tcc");
+                let call = tcc.current_dir(folder.path()).args(["-run", &file, &seed.to_string(), "40"]);
+                steps += replay(what, system, rules, &own, &output(call));
+            }
         }
         files.push(file);
     };

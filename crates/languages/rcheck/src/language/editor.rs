@@ -96,7 +96,9 @@ impl<'a> Indexer<'a> {
             }
             ItemKind::Messages(variables) => self.declare(MESSAGE_VARIABLE, "", variables),
             ItemKind::Properties(variables) => self.declare(PROPERTY_VARIABLE, "", variables),
-            ItemKind::Guard(guard) => _ = self.builder.declare(GUARD, "", &guard.name, item.span),
+            ItemKind::Guard(guard) => {
+                self.builder.declare(GUARD, "", &guard.name, item.span);
+            }
             ItemKind::Agent(agent) => {
                 self.builder.declare(AGENT, "", &agent.name, item.span);
                 self.declare(LOCAL, &agent.name.text, agent.locals());
@@ -197,11 +199,17 @@ impl<'a> Indexer<'a> {
     fn expression(&mut self, expr: &'a Expr) {
         let scope = self.builder.enter();
         match &expr.kind {
-            ExprKind::Name(name) | ExprKind::Property(name) => _ = self.name(suffix(name, expr.span)),
-            ExprKind::Call(name, _) | ExprKind::Location(name) => _ = self.name(name.into()),
+            ExprKind::Name(name) | ExprKind::Property(name) => {
+                self.name(suffix(name, expr.span));
+            }
+            ExprKind::Call(name, _) | ExprKind::Location(name) => {
+                self.name(name.into());
+            }
             ExprKind::Qualified(owner, field) => self.qualified(owner, field),
             ExprKind::Quantified { variable, kinds, .. } => {
-                kinds.iter().for_each(|kind| _ = self.name(kind.into()));
+                for kind in kinds {
+                    self.name(kind.into());
+                }
                 let symbol = self.builder.bind(VARIABLE, variable);
                 self.agent_types.insert(symbol, kinds.iter().map(|kind| kind.text.as_str()).collect());
             }
@@ -219,7 +227,9 @@ impl<'a> Indexer<'a> {
         for kind in [LOCAL, LABEL] {
             let mut parents = self.builder.parents(kind, &field.text).to_vec();
             parents.retain(|parent| parent.is_empty() || types.contains(parent) || types.contains("Agent"));
-            parents.into_iter().for_each(|parent| _ = self.builder.mention(kind, parent, field));
+            for parent in parents {
+                self.builder.mention(kind, parent, field);
+            }
         }
     }
 

@@ -156,7 +156,7 @@ impl Model for RcheckModel {
         // The formula refers to the system by indices, so the extended text must define the same system.
         let spec = longer.system.and_then(|mut longer| {
             let mut specs = std::mem::replace(&mut longer.specs, self.system.specs.clone());
-            specs.pop().filter(|_| longer == self.system)
+            if longer == self.system { specs.pop() } else { None }
         });
         let property = spec.map(|spec| {
             if let Some(fault) = self.goals.iter().position(|goal| matches!(goal, Goal::Fault)) {

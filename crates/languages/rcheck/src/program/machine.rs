@@ -328,8 +328,11 @@ impl Compiler<'_> {
         for (to, value, declared) in all {
             let wanted = declared.and_then(|ty| self.system.bounds(ty));
             let value = if self.system.as_rcheck {
-                let range = wanted.filter(|_| matches!(declared, Some(Type::Range(..))));
-                limits.extend(range.map(|range| (value.clone(), range)));
+                if matches!(declared, Some(Type::Range(..)))
+                    && let Some(range) = wanted
+                {
+                    limits.push((value.clone(), range));
+                }
                 value
             } else {
                 value.within(wanted, &self.bounds(id, None))

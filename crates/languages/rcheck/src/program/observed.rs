@@ -139,9 +139,11 @@ impl Producer<'_> {
             MessageAtom::Initiator => Some(if is_send { producer } else { Code::Atom(Seen::Getter) }),
             MessageAtom::PointToPoint => Some(Code::Constant(i64::from(!is_send))),
             MessageAtom::Message(id) => self.data(id),
-            MessageAtom::SupplierProperty(id) => self.property(id).filter(|_| !is_send),
+            MessageAtom::SupplierProperty(_) if is_send => None,
+            MessageAtom::SupplierProperty(id) => self.property(id),
             MessageAtom::Property(id) if is_send => is_addressed.then_some(Code::Atom(Seen::Property(id))),
-            MessageAtom::Property(id) => self.property(id).filter(|_| is_addressed),
+            MessageAtom::Property(id) if is_addressed => self.property(id),
+            MessageAtom::Property(_) => None,
         }
     }
 }
@@ -204,7 +206,7 @@ impl Observer {
                 _ => ranges = None,
             }
         }
-        let ranges = ranges.filter(|_| size <= MAX_ASSIGNMENTS);
+        let ranges = if size <= MAX_ASSIGNMENTS { ranges } else { None };
         let id = self.addressed.push(Addressed { is_universal, to, body, ranges });
         Code::Atom(Seen::Addressed(id))
     }

@@ -197,7 +197,7 @@ impl Writer<'_> {
     /// Returns the value of a local if it is constant.
     fn constant(&self, id: InstanceId, local: LocalId) -> Option<i64> {
         let values = self.values.of(id, local)?;
-        values.first().copied().filter(|_| values.len() == 1)
+        if values.len() == 1 { values.first().copied() } else { None }
     }
 
     fn number(&self, view: View<'_>, term: &Expr) -> String {

@@ -336,10 +336,10 @@ impl Layout {
             Value::Stored(parts) => parts,
             Value::Agent(Party { unit, member }) => {
                 let mut parts = vec![Expr::Symbol(self.units[unit].tag.clone())];
-                parts.extend(
-                    self.groups()
-                        .map(|(id, _)| name(member.as_deref().filter(|_| id == unit).unwrap_or("none"))),
-                );
+                parts.extend(self.groups().map(|(id, _)| match member.as_deref() {
+                    Some(member) if id == unit => name(member),
+                    _ => name("none"),
+                }));
                 parts
             }
         }

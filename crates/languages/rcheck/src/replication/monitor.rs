@@ -200,8 +200,11 @@ impl<'a> Bits<'a> {
         observer.translator.spend(automaton.len() * automaton.transitions.len())?;
         let accepting = automaton.accepting_components();
         let needs_termination = accepting.iter().any(|component| !component.is_weak);
-        let components =
-            accepting.into_iter().filter(|_| !needs_termination).map(|component| component.states).collect();
+        let components = if needs_termination {
+            Vec::new()
+        } else {
+            accepting.into_iter().map(|component| component.states).collect()
+        };
         let names =
             (0..automaton.len()).map(|state| observer.translator.fresh(&format!("monitor{state}"))).collect();
         Ok(Bits {

@@ -145,8 +145,11 @@ impl Scope for View<'_> {
         Ok(match atom {
             Atom::Local(local) => {
                 let storage = &layout.units[self.party.unit].locals[local];
-                let known =
-                    layout.initial(self.party, storage).filter(|_| self.situation == Situation::Initial);
+                let known = if self.situation == Situation::Initial {
+                    layout.initial(self.party, storage)
+                } else {
+                    None
+                };
                 known.unwrap_or_else(|| layout.read(self.party, storage))
             }
             Atom::Message(field) => self.data[&field].clone(),
@@ -335,8 +338,9 @@ impl Translator<'_> {
     /// Returns the role of `party` in `event`. It has none in its own sends, nor in a point-to-point step.
     fn reaction(&self, event: &Event, party: &Party) -> Result<Reaction, Problem> {
         let is_other = not(party.is(&event.producer.party));
-        let Some(channel) = event.channel.as_ref().filter(|_| is_other != FALSE) else {
-            return Ok(Reaction { is_needed: FALSE, ready: Vec::new() });
+        let channel = match event.channel.as_ref() {
+            Some(channel) if is_other != FALSE => channel,
+            _ => return Ok(Reaction { is_needed: FALSE, ready: Vec::new() }),
         };
         let agent = self.layout.agent(party.unit);
         let is_broadcast = equal(channel.clone(), self.layout.constant(Type::Channel, BROADCAST).scalar());

@@ -77,7 +77,7 @@ impl<'a> Environment<'a> {
         let message = self.message;
         let is_point_to_point = message.channel.is_none();
         let producer = i64::from(message.producer.0.number());
-        let getter = message.receivers.first().filter(|_| is_point_to_point);
+        let getter = if is_point_to_point { message.receivers.first() } else { None };
         let getter = getter.map(|(getter, _)| i64::from(getter.number()));
         let found = match atom {
             MessageAtom::Channel => message.channel,

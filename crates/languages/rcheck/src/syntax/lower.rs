@@ -63,7 +63,8 @@ pub(crate) fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
     // An error that recurs for many instances or many uses of a guard is reported once.
     diagnostics.dedup();
     let is_error_free = !diagnostics.iter().any(Diagnostic::is_error);
-    Lowered { system: system.filter(|_| is_error_free), diagnostics }
+    let system = if is_error_free { system } else { None };
+    Lowered { system, diagnostics }
 }
 
 fn lower_system(context: &mut Context<'_>, file: &File) -> Option<System> {

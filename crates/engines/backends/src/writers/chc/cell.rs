@@ -232,7 +232,8 @@ pub(super) fn values(text: &str) -> Option<Vec<Value>> {
         if rest.starts_with(')') {
             return Some(found);
         }
-        let is_negative = rest.strip_prefix("(- ").inspect(|after| rest = after).is_some();
+        let is_negative = rest.starts_with("(- ");
+        rest = rest.strip_prefix("(- ").unwrap_or(rest);
         let end = rest.find(|letter: char| letter == ')' || letter.is_whitespace())?;
         let (word, after) = rest.split_at(end);
         rest = if is_negative { after.strip_prefix(')')? } else { after };

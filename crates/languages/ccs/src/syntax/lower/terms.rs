@@ -197,8 +197,8 @@ impl Lowering<'_, '_> {
             }
             // With very many names, skip the suggestion: the search would be slow, and may run for up to
             // fifty errors.
-            let names = self.ids.keys().copied().filter(|_| self.ids.len() <= MAX_NAMES);
-            let near = nearest(name, names);
+            let near =
+                if self.ids.len() <= MAX_NAMES { nearest(name, self.ids.keys().copied()) } else { None };
             let diagnostic = Diagnostic::new(
                 &codes::UNKNOWN_CONSTANT,
                 format!("unknown process `{name}`"),

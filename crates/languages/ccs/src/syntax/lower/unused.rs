@@ -101,7 +101,9 @@ impl<'a> UnusedActions<'a, '_> {
                                 self.name("relabeled", &renaming.old.text, renaming.old.span);
                             }
                         }
-                        PostfixKind::RestrictSet(name) => _ = self.sets.insert(name.text.clone()),
+                        PostfixKind::RestrictSet(name) => {
+                            self.sets.insert(name.text.clone());
+                        }
                         PostfixKind::Power(_) => {}
                     }
                 }

@@ -59,7 +59,7 @@ fn open_section<'a>(tokens: &[&'a str]) -> Option<&'a str> {
             _ => {}
         }
     }
-    section.filter(|_| depth > 0)
+    if depth > 0 { section } else { None }
 }
 
 /// Suggests `keywords`, then the names and keywords that may appear in an expression.

@@ -92,8 +92,11 @@ impl Translation for Translated<'_> {
 
     fn goal(&self, id: PropertyId, _: &Budget) -> Result<Goal, Declined> {
         let LabsModel { system, rules, .. } = self.model;
-        let formula =
-            self.model.written(id).filter(|_| id == self.property).and_then(|written| written.to_ltl());
+        let formula = if id == self.property {
+            self.model.written(id).and_then(|written| written.to_ltl())
+        } else {
+            None
+        };
         let formula =
             formula.ok_or_else(|| Declined::unsupported("this property has a program of its own"))?;
         let atoms =
@@ -101,10 +104,12 @@ impl Translation for Translated<'_> {
         let claim = Claim { modality: Modality::Ltl, formula, atoms: atoms.collect() };
 
         let mut units = Vec::new();
-        for agent in system.agents.indices().filter(|_| rules.fairness != Fairness::None) {
-            let commands = self.labels.iter().positions(|label| label.agent() == agent);
-            let steps = commands.map(|command| (command, TRUE)).collect();
-            units.push(Unit { name: system.agent_name(agent), fairness: rules.fairness, steps });
+        if rules.fairness != Fairness::None {
+            for agent in system.agents.indices() {
+                let commands = self.labels.iter().positions(|label| label.agent() == agent);
+                let steps = commands.map(|command| (command, TRUE)).collect();
+                units.push(Unit { name: system.agent_name(agent), fairness: rules.fairness, steps });
+            }
         }
         Ok(Goal::Runs(claim, Assumptions { units, ..Assumptions::default() }))
     }

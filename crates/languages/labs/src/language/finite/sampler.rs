@@ -64,9 +64,10 @@ impl Sampler for Walks<'_> {
     fn judge(&self, number: u64) -> Result<Judged, Declined> {
         let run = self.simulator.judge(number).map_err(|reason| self.model.declined(reason))?;
         let violated = self.judged.iter().zip(&run.violated).filter_map(|(id, steps)| steps.map(|_| *id));
+        let deadlock = if run.is_deadlock { self.deadlock } else { None };
         Ok(Judged {
             steps: run.steps,
-            violated: violated.chain(self.deadlock.filter(|_| run.is_deadlock)).collect(),
+            violated: violated.chain(deadlock).collect(),
             undecided: run
                 .without_value
                 .iter()
@@ -83,7 +84,7 @@ impl Sampler for Walks<'_> {
         let steps = position.and_then(|position| run.violated[position]).unwrap_or(run.steps);
 
         let Ok((mut evidence, _)) = self.simulator.record(number, steps) else { return Ok(too_long()) };
-        evidence.fault = run.failing_step.filter(|_| id == fault());
+        evidence.fault = if id == fault() { run.failing_step } else { None };
         Ok(self.model.confirm(id, evidence, Some(self.steps), self.budget)?)
     }
 }

@@ -70,7 +70,10 @@ impl AgentProgram {
         // The states between the messages of a step are not states of the system. A loop that starts at such
         // a state is unrolled up to the next state of the system.
         let steps = replayed.steps.len();
-        let again = replayed.loop_start.filter(|_| self.is_sync).map_or(steps..steps, |start| start..steps);
+        let again = match replayed.loop_start {
+            Some(start) if self.is_sync => start..steps,
+            _ => steps..steps,
+        };
         // The action whose messages are being sent.
         let mut open: Option<Label> = None;
         for (number, position) in (0..steps).chain(again).enumerate() {

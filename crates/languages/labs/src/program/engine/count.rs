@@ -85,7 +85,10 @@ fn stores(
     let mut pace = limits.budget.pace();
     let mut checked = Ok(());
     let selected = reached.own_states().map_while(|words| {
-        let is_selected = pace().and_then(|()| is_selected(words)).inspect_err(|stop| checked = Err(*stop));
+        let is_selected = pace().and_then(|()| is_selected(words));
+        if let Err(stop) = is_selected {
+            checked = Err(stop);
+        }
         Some(is_selected.ok()?.then(|| store(space, words)))
     });
     let count = distinct(limits.job.map(|job| job.part(name)), selected.flatten(), limits.budget)?;

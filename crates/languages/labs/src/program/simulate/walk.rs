@@ -67,10 +67,12 @@ impl<'e, 'a> Walker<'e, 'a> {
             Schedule::StrictTurns => {}
             Schedule::RoundRobin => self.first_enabled(turn, rng)?,
         }
-        for agent in machine.agents.indices().filter(|_| !machine.rules.is_sync) {
-            for message in Message::ALL {
-                self.candidates
-                    .extend(machine.pending(&self.scratch.fields, agent, message).map(Candidate::Send));
+        if !machine.rules.is_sync {
+            for agent in machine.agents.indices() {
+                for message in Message::ALL {
+                    self.candidates
+                        .extend(machine.pending(&self.scratch.fields, agent, message).map(Candidate::Send));
+                }
             }
         }
         while !self.candidates.is_empty() {

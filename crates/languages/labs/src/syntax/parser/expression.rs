@@ -235,7 +235,10 @@ fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
 /// mean `or` only where `least` allows logical operators; elsewhere they compose processes.
 fn operator(input: Input<'_>, least: Level) -> Option<(Operator, Input<'_>)> {
     let is_bar = matches!(input.word(), "|" | "||");
-    let operator = Operator::find(input.word()).filter(|_| least == Level::Logic || !is_bar)?;
+    let operator = Operator::find(input.word())?;
+    if least != Level::Logic && is_bar {
+        return None;
+    }
     if input.word() != operator.spelling() {
         input.report(input.misspelled(&codes::WRONG_OPERATOR, operator.spelling()));
     }

@@ -57,7 +57,10 @@ fn deadlocks_are_those_of_the_reference_semantics() {
     let budget = Budget::unlimited();
     let mut deadlocks = 0;
     each_run(POINTS, |what, system, run| {
-        for rules in rules(run).into_iter().filter(|_| until(run, system).is_none()) {
+        if until(run, system).is_some() {
+            return;
+        }
+        for rules in rules(run) {
             let model = &system.model(rules);
             let found =
                 &Findings::new(model, &[id(model, "deadlock")], &options, &budget).unwrap().results[0];

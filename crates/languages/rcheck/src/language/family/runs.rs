@@ -72,7 +72,10 @@ impl Agents {
     ) -> Result<CheckResult, Failure> {
         let property = self.property(id);
         let named = self.named_in(id, &fixed);
-        for removed in fixed.model.system.instances.indices().rev().take_while(|_| budget.check().is_ok()) {
+        for removed in fixed.model.system.instances.indices().rev() {
+            if budget.check().is_err() {
+                break;
+            }
             let unit = fixed.units[removed.index()];
             if named.contains(&removed) || fixed.size(unit) == 1 {
                 continue;

@@ -129,11 +129,13 @@ impl<'a> Observed<'a> {
                 let (_, term) = message.command.data.iter().find(|(variable, _)| *variable == id)?;
                 Some(self.writer.number(View::of(message.producer), term))
             }
-            MessageAtom::SupplierProperty(id) => message.getter.and_then(|_| self.of_producer(message, id)),
+            MessageAtom::SupplierProperty(id) if message.getter.is_some() => self.of_producer(message, id),
+            MessageAtom::SupplierProperty(_) => None,
             MessageAtom::Property(id) => match message.properties {
                 Some(values) => values.get(id.index()).copied().flatten().map(|value| format!("({value})")),
                 // In a point-to-point exchange, both quantifiers refer to the supplier.
-                None => message.getter.and_then(|_| self.of_producer(message, id)),
+                None if message.getter.is_some() => self.of_producer(message, id),
+                None => None,
             },
         }
     }

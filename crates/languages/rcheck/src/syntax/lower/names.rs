@@ -302,7 +302,11 @@ impl Types<'_, '_> {
             TypeName::Named(name) if !self.enums.contains_key(name.as_str()) => TypeName::alias(name),
             _ => None,
         };
-        match alias.as_ref().filter(|_| self.syntax == Syntax::Article).unwrap_or(&declaration.ty) {
+        let ty = match &alias {
+            Some(alias) if self.syntax == Syntax::Article => alias,
+            _ => &declaration.ty,
+        };
+        match ty {
             TypeName::Bool => Some(Type::Bool),
             TypeName::Int => Some(Type::Int),
             TypeName::Location => Some(Type::Location),

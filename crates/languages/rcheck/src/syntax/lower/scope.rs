@@ -98,7 +98,7 @@ impl Scope for ModelScope<'_, '_> {
         span: Span,
         is_inlined: bool,
     ) -> Option<Value<Atom>> {
-        let local = self.agent.filter(|_| !is_inlined);
+        let local = if is_inlined { None } else { self.agent };
         let local = local.and_then(|agent| Some((agent, *self.names.agents[agent].locals.get(name)?)));
         if let Some((agent, local)) = local {
             return Some(Value::atom(Atom::Local(local), self.system.agents[agent].locals.get(local)?.ty));

@@ -282,7 +282,9 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         for ((parameter, ty), expr) in parameters.iter().zip(&guard.types).zip(actual) {
             let value = self.value(context, expr, arguments);
             match value.and_then(|value| self.check(context, value, *ty, expr.span)) {
-                Some(value) => drop(inner.insert(parameter.name.text.as_str(), value)),
+                Some(value) => {
+                    inner.insert(parameter.name.text.as_str(), value);
+                }
                 None => is_error_free = false,
             }
         }

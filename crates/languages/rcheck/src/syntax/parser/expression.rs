@@ -142,7 +142,9 @@ fn binary<'a>(input: Input<'a>, scope: Scope<'_>, least: u8) -> ParseResult<'a, 
             let Some((operator, rest)) = found else { return Ok((input, Next::End)) };
             let level = strength(operator, as_rcheck);
             let sign = input.peek().span;
-            if let Some(first) = pending.infix(level).filter(|_| operator.level() == Level::Comparison) {
+            if let Some(first) = pending.infix(level)
+                && operator.level() == Level::Comparison
+            {
                 return input.fail(chained(sign, first.sign));
             }
             let join = move |left, right, _| match joined(left, operator, right, as_rcheck) {
@@ -211,8 +213,10 @@ fn chained(span: Span, first: Span) -> Diagnostic {
 
 /// Returns the operator at `input` and the input after it.
 fn operator(input: Input<'_>, context: Context) -> Option<(Operator, Input<'_>)> {
-    let operator =
-        Operator::find(input.word()).filter(|_| !(input.at(Symbol::Greater) && closes(input, context)))?;
+    let operator = Operator::find(input.word())?;
+    if input.at(Symbol::Greater) && closes(input, context) {
+        return None;
+    }
     match input.kind() {
         TokenKind::Symbol(Symbol::DoubleAmpersand) if !input.is_article() => {
             input.report_other_syntax(input.peek().span, "`&`");

@@ -452,9 +452,12 @@ impl<'a> Writer<'a> {
     /// Returns the statement that ends a step. With synchronous messages, it signals only when none is
     /// pending.
     fn done(&self) -> String {
-        let copies = self.own.shared.copies.iter().flatten().filter(|_| self.own.is_sync);
-        let bits = copies.flat_map(|copy| copy.confirm.into_iter().chain(copy.propagate));
-        let none: Vec<String> = bits.map(|bit| format!("({} == 0)", Self::read(self.slots[bit]))).collect();
+        let mut none = Vec::new();
+        if self.own.is_sync {
+            let copies = self.own.shared.copies.iter().flatten();
+            let bits = copies.flat_map(|copy| copy.confirm.into_iter().chain(copy.propagate));
+            none.extend(bits.map(|bit| format!("({} == 0)", Self::read(self.slots[bit]))));
+        }
         if none.is_empty() {
             "DONE".to_owned()
         } else {
