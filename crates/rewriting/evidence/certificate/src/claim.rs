@@ -268,9 +268,9 @@ impl Subject<'_> {
 
         // The model's properties read the counters, which a reduced model no longer updates.
         let has_all_variables = self.protocol.counters.eliminated.is_empty();
-        let Some(remaining) = violation.assuming(excluded, self.protocol).filter(|_| has_all_variables)
-        else {
-            return Err(inapplicable(format!("`{property}` cannot be assumed in this proof")));
+        let remaining = match violation.assuming(excluded, self.protocol) {
+            Some(remaining) if has_all_variables => remaining,
+            _ => return Err(inapplicable(format!("`{property}` cannot be assumed in this proof"))),
         };
 
         // This check inherits no assumption, so a proof cannot be circular.

@@ -251,9 +251,11 @@ fn max_parameter(instance: &Instance<'_>, name: &str) -> i64 {
     let protocol = instance.protocol;
     let allowed = instance.parameter_values();
     let position = protocol.parameters.variables.iter().position(|id| protocol.variables[*id].name == name);
-    match position.filter(|_| !protocol.parameters.limits.is_empty()) {
-        Some(position) => allowed.iter().map(|values| values[position]).fold(0, i64::max),
-        None => allowed.into_iter().flatten().fold(instance.net.tree().size() as i64, i64::max) + 1,
+    match position {
+        Some(position) if !protocol.parameters.limits.is_empty() => {
+            allowed.iter().map(|values| values[position]).fold(0, i64::max)
+        }
+        _ => allowed.into_iter().flatten().fold(instance.net.tree().size() as i64, i64::max) + 1,
     }
 }
 
@@ -339,8 +341,11 @@ impl<'a> Pair<'a> {
 
         for round in 0..count {
             self.budget.check()?;
-            let runs = std::iter::from_fn(|| open.pop_if(|_| round < count / 2));
-            let next = runs.map(|state| self.lowered.spread(&state)).find(|state| !seen.contains(state));
+            let mut next = None;
+            if round < count / 2 {
+                let runs = std::iter::from_fn(|| open.pop());
+                next = runs.map(|state| self.lowered.spread(&state)).find(|state| !seen.contains(state));
+            }
             let Some(state) = next.or_else(|| self.vary(random.choose(&visited), random)) else { break };
             if !seen.insert(state.clone()) || !self.has_possible_history(&state)? {
                 continue;

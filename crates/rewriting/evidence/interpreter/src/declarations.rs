@@ -175,13 +175,19 @@ impl<'a> Declarations<'a> {
             Item::Initial(constraint) => self.initial.push(&constraint.condition),
             Item::Final(constraint) => self.final_when.push(&constraint.condition),
 
-            Item::Safety(safety) => _ = self.conditions.insert(text(&safety.name), Condition::Safety(safety)),
+            Item::Safety(safety) => {
+                self.conditions.insert(text(&safety.name), Condition::Safety(safety));
+            }
             Item::Critical(critical) => {
                 self.critical.extend(&critical.states);
                 self.conditions.insert("critical", Condition::Critical);
             }
-            Item::Liveness(live) => _ = self.lives.insert(text(&live.name), live),
-            Item::Response(response) => _ = self.responses.insert(text(&response.name), response),
+            Item::Liveness(live) => {
+                self.lives.insert(text(&live.name), live);
+            }
+            Item::Response(response) => {
+                self.responses.insert(text(&response.name), response);
+            }
             Item::Constant(_) | Item::Fairness(_) => {}
         }
     }

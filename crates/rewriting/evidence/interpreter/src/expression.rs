@@ -260,7 +260,9 @@ impl<'a, 's> Scope<'a, 's> {
         let declarations = self.interpreter.declarations;
         if let Some(value) = self.local(name) {
             Some(value)
-        } else if let Some(variable) = self.variable(name).filter(|_| !self.state.is_empty()) {
+        } else if let Some(variable) = self.variable(name)
+            && !self.state.is_empty()
+        {
             Some(self.read(variable))
         } else if let Some(constant) = declarations.constants.get(name) {
             Some(Ok(Value::Integer(*constant)))
@@ -355,7 +357,10 @@ impl<'a, 's> Scope<'a, 's> {
             (Some(base @ (Value::Record(_) | Value::Component(_) | Value::None)), Some(_)) => {
                 self.field(base, text(&term.state))?.elements()?
             }
-            (None, Some(_)) if let Some(owner) = self.owner.filter(|_| first.text == "self") => {
+            (None, Some(_))
+                if first.text == "self"
+                    && let Some(owner) = self.owner =>
+            {
                 self.field(Value::Component(owner), text(&term.state))?.elements()?
             }
             _ => Vec::from_iter(self.components_in(term.component.as_ref(), &term.state)?),

@@ -150,9 +150,11 @@ impl<'a, 's> Steps<'a, 's> {
             return arguments::accepted(scope, parameters, guard, universe);
         };
 
-        match recorded.arguments.strip_prefix(&own[..]).filter(|_| recorded.action == label.action) {
-            Some(mut scalars) => arguments::recorded(parameters, &mut scalars, universe, &[self.state]),
-            None => Ok(Vec::new()),
+        match recorded.arguments.strip_prefix(&own[..]) {
+            Some(mut scalars) if recorded.action == label.action => {
+                arguments::recorded(parameters, &mut scalars, universe, &[self.state])
+            }
+            _ => Ok(Vec::new()),
         }
     }
 

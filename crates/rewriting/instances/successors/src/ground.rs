@@ -207,7 +207,7 @@ impl Grounder<'_> {
         self.start(arguments.len())?;
         let mut references = arguments.iter().copied();
         for parameter in &action.parameters {
-            let component = parameter.ty.component().and_then(|_| references.next());
+            let component = if parameter.ty.component().is_some() { references.next() } else { None };
             let value = match component {
                 Some(component) => number(reference(component)),
                 None => self.choose(values_of(self.instance, &parameter.ty), TRUE),

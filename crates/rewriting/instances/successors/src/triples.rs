@@ -182,10 +182,11 @@ fn notes(instance: &Instance<'_>, encoder: &Encoder<'_>) -> String {
     let mut text = "values:    none = -1, false = 0, true = 1\n".to_owned();
     let components = instance.net.components().enumerate().filter(|(id, _)| !instance.is_number(*id));
     let has_references = instance.protocol.variables.iter().any(|variable| variable.ty.component().is_some());
-    let components =
-        components.filter(|_| has_references).map(|(id, component)| (id.index(), component.name.clone()));
-    let entries = instance.protocol.symbols.iter().cloned().enumerate().chain(components);
-    for line in &entries.map(|(value, name)| format!("{name} = {value}")).chunks(PER_LINE) {
+    let mut entries = instance.protocol.symbols.iter().cloned().enumerate().collect_vec();
+    if has_references {
+        entries.extend(components.map(|(id, component)| (id.index(), component.name.clone())));
+    }
+    for line in &entries.iter().map(|(value, name)| format!("{name} = {value}")).chunks(PER_LINE) {
         text += &format!("           {}\n", line.format(", "));
     }
     text + &sort_notes(instance, encoder)

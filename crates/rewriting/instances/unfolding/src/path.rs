@@ -62,7 +62,7 @@ impl<'a> Paths<'a> {
         while let Some(node) = next.and_then(|position| self.tree.nodes.get(position)) {
             let parent = next.and_then(|position| *self.parents.get(position)?);
             let above = parent.and_then(|parent| self.tree.nodes.get(parent.node));
-            let number = parent.filter(|_| above.is_some_and(|above| above.children.len() > 1));
+            let number = if above.is_some_and(|above| above.children.len() > 1) { parent } else { None };
             steps.push((&self.system.rules[node.rule].label, number.map(|parent| parent.child_number)));
             next = parent.map(|parent| parent.node);
         }

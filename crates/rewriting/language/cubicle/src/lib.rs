@@ -148,10 +148,12 @@ impl Section {
     /// Returns the section of the declaration on whose last line `comment` starts, or else of the next one.
     fn of_comment(comment: Span, declarations: &[Declaration], source: Source<'_>) -> Section {
         let next = declarations.partition_point(|declaration| declaration.span.end <= comment.start);
-        let previous = declarations[..next].last().filter(|_| source.breaks_before(comment.start) == 0);
-        let owner =
-            previous.filter(|_| declarations.get(next).is_none_or(|next| comment.end <= next.span.start));
-        match owner.or(declarations.get(next)).map(|owner| &owner.kind) {
+        let is_before_next = declarations.get(next).is_none_or(|next| comment.end <= next.span.start);
+        let owner = match declarations[..next].last() {
+            Some(previous) if source.breaks_before(comment.start) == 0 && is_before_next => Some(previous),
+            _ => declarations.get(next),
+        };
+        match owner.map(|owner| &owner.kind) {
             Some(DeclarationKind::Variable(variable)) if variable.dimensions > 0 => Section::Component,
             Some(DeclarationKind::Variable(_) | DeclarationKind::Type(..)) => Section::Shared,
             _ => Section::Behavior,

@@ -333,9 +333,9 @@ impl<'a> Translator<'a> {
         };
         let constant = conjunct
             .sides(Comparison::Equal)
-            .find_map(|[left, right]| Some((variable(left)?, right)).filter(|_| is_constant(right)));
+            .find_map(|[left, right]| if is_constant(right) { Some((variable(left)?, right)) } else { None });
         let outsider = (conjunct.sides(Comparison::NotEqual)).find_map(|[left, right]| {
-            left.name().and(variable(left)).filter(|_| right.name().is_some_and(is_parameter))
+            if right.name().is_some_and(is_parameter) { left.name().and(variable(left)) } else { None }
         });
         let (name, value) = match (constant, outsider) {
             (Some((name, value)), _) => (name, Some(value)),
@@ -436,9 +436,12 @@ impl<'a> Translator<'a> {
         let Some(span) = position(Sort::INT, has_constants || is_approximated) else { return };
         self.abstraction.names.insert(Sort::INT.0.to_owned());
 
-        let Some(range) = self.integers.range(span).filter(|_| !is_approximated) else {
-            self.abstraction.has_dense_integers = true;
-            return self.define_ordered(NumberType::Integer, span, init);
+        let range = match self.integers.range(span) {
+            Some(range) if !is_approximated => range,
+            _ => {
+                self.abstraction.has_dense_integers = true;
+                return self.define_ordered(NumberType::Integer, span, init);
+            }
         };
         self.define_type(Sort::INT.0, range, span);
         if self.integers.are_arbitrary {

@@ -334,7 +334,7 @@ impl<'a> Instance<'a> {
     /// Returns the component of the net that a value of `ty` refers to, if there is one.
     pub fn referent(&self, ty: &Type, value: i64) -> Option<ComponentId> {
         let is_counted = self.is_interned() && self.span(ty).is_some();
-        ty.component().filter(|_| !is_counted).and_then(|_| component(value))
+        if is_counted || ty.component().is_none() { None } else { component(value) }
     }
 
     /// Adds the links that the rules apply, and returns the initial values that their atoms give.

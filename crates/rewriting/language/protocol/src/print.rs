@@ -245,11 +245,11 @@ impl Protocol {
     pub fn written_arguments(&self, action: ActionId, arguments: Vec<String>) -> Vec<(&str, String)> {
         let mut arguments = arguments.into_iter();
         let lowered = &self.actions[action].parameters;
-        match self.names.notation.parameters.get(&action).filter(|_| arguments.len() == lowered.len()) {
-            Some(written) => {
+        match self.names.notation.parameters.get(&action) {
+            Some(written) if arguments.len() == lowered.len() => {
                 written.iter().map(|(name, ty)| (name.as_str(), ty.text(&mut arguments))).collect()
             }
-            None => lowered.iter().map(|parameter| parameter.name.as_str()).zip(arguments).collect(),
+            _ => lowered.iter().map(|parameter| parameter.name.as_str()).zip(arguments).collect(),
         }
     }
 }

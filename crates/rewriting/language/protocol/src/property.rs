@@ -424,5 +424,8 @@ fn is_about_operator(error: &Diagnostic, text: &str) -> bool {
 
 /// Returns the parsed construct, or its syntax errors.
 fn well_formed<T>((parsed, diagnostics): (Option<T>, Vec<Diagnostic>)) -> Result<T, Vec<Diagnostic>> {
-    parsed.filter(|_| diagnostics.is_empty()).ok_or(diagnostics)
+    match parsed {
+        Some(parsed) if diagnostics.is_empty() => Ok(parsed),
+        _ => Err(diagnostics),
+    }
 }

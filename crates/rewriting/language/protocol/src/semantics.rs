@@ -579,7 +579,10 @@ impl<'a> Interpreter<'a> {
         for (position, &slot) in open.iter().enumerate() {
             let ty = self.instance.slot_type(slot);
             target[slot] = guide[slot];
-            let Some(sort) = ty.sort().filter(|_| guide[slot] != NONE) else { continue };
+            let Some(sort) = ty.sort() else { continue };
+            if guide[slot] == NONE {
+                continue;
+            }
 
             let is_ordered = self.instance.protocol.sorts[sort].is_ordered;
             let compare = |left: i64, right: i64| (left == right, is_ordered && left < right);
@@ -702,7 +705,9 @@ struct Attempt<'a> {
 
 /// Adds `value` to the known values, if it is a value of a sort.
 fn note(known: &mut Known, ty: &Type, value: i64) {
-    if let Some(sort) = ty.sort().filter(|_| value > NONE) {
+    if let Some(sort) = ty.sort()
+        && value > NONE
+    {
         known[sort].push(value);
     }
 }

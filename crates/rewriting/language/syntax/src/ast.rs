@@ -221,7 +221,7 @@ impl Interaction {
     /// Returns the only atom, if the interaction contains nothing else. Only such an interaction can be a
     /// link use.
     pub fn single(&self) -> Option<&PortAtom> {
-        self.atoms.first().filter(|_| self.atoms.len() == 1 && self.quantified.is_empty())
+        if self.atoms.len() == 1 && self.quantified.is_empty() { self.atoms.first() } else { None }
     }
 }
 

@@ -63,7 +63,8 @@ impl Cube {
                 truth,
                 others.map(|other| Formula::same(names[other], name, !truth)).chain([body]),
             );
-            match self.holder(at).filter(|_| !theory.is_component(sort)).map(|atom| atom.renamed(&rename)) {
+            let holder = if theory.is_component(sort) { None } else { self.holder(at) };
+            match holder.map(|atom| atom.renamed(&rename)) {
                 _ if truth => Formula::exists(name, sort, body),
                 // Only one value can be the element. A universal quantifier would apply to it only if it had a name.
                 Some(atom) => Formula::any([

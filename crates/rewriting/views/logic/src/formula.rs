@@ -147,11 +147,13 @@ impl Update {
     pub fn parts(&self) -> impl Iterator<Item = &Update> {
         let mut open = vec![self];
         std::iter::from_fn(move || {
-            open.pop().inspect(|next| match next {
+            let next = open.pop()?;
+            match next {
                 Update::Choice(choices) => open.extend(choices),
                 Update::If(_, inner) | Update::Target(.., inner) => open.push(inner),
                 _ => {}
-            })
+            }
+            Some(next)
         })
     }
 }
@@ -333,7 +335,11 @@ impl Formula {
     /// Returns the formula and its subformulas, in preorder.
     pub fn subformulas(&self) -> impl Iterator<Item = &Formula> {
         let mut open = vec![self];
-        std::iter::from_fn(move || open.pop().inspect(|next| open.extend(next.parts().iter().rev())))
+        std::iter::from_fn(move || {
+            let next = open.pop()?;
+            open.extend(next.parts().iter().rev());
+            Some(next)
+        })
     }
 
     /// Returns the atoms, with repetitions.

@@ -69,11 +69,15 @@ impl<'a> Obligation<'a> {
 
     /// Says that the state is in one of the [cases](ErrorStates::cases) of `goal`.
     pub fn error(theory: &'a Theory, goal: &ErrorStates, case: &Formula) -> Self {
-        let disabled = theory.steps.iter().filter(|_| goal.is_deadlock).map(|step| {
-            let components = step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort));
-            components.rfold(step.enabled.negated(), |body, &(name, sort)| Formula::forall(name, sort, body))
-        });
-        Obligation { theory, step: None, formula: Formula::all([case.clone()].into_iter().chain(disabled)) }
+        let mut conjuncts = vec![case.clone()];
+        if goal.is_deadlock {
+            conjuncts.extend(theory.steps.iter().map(|step| {
+                let components = step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort));
+                components
+                    .rfold(step.enabled.negated(), |body, &(name, sort)| Formula::forall(name, sort, body))
+            }));
+        }
+        Obligation { theory, step: None, formula: Formula::all(conjuncts) }
     }
 
     /// Returns the sorts of the first constants.

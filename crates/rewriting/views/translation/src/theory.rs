@@ -246,8 +246,10 @@ impl<'a> Translation<'a> {
             lemmas.extend(self.condition(error).map(|error| approximated(error.holds.negated(), true)));
         }
         self.assumed = Formula::all(lemmas);
-        for step in self.theory.steps.iter_mut().filter(|_| !self.assumed.is(true)) {
-            step.guard = Formula::all([step.guard.clone(), self.assumed.clone()]);
+        if !self.assumed.is(true) {
+            for step in self.theory.steps.iter_mut() {
+                step.guard = Formula::all([step.guard.clone(), self.assumed.clone()]);
+            }
         }
     }
 

@@ -232,8 +232,10 @@ impl QuantifiedInteractions<'_> {
             let key = atom.and_then(|atom| task.below[atom]);
             let mut values = key.map_or_else(|| vec![Value::NEUTRAL], |key| below[key].clone());
             for (variable, BoundComponent { component, weigh }) in variables.iter().zip(bound) {
-                let offers = task.offers.get(variable).filter(|_| is_first(*variable));
-                let Some(offers) = offers else { continue };
+                let Some(offers) = task.offers.get(variable) else { continue };
+                if !is_first(*variable) {
+                    continue;
+                }
 
                 let mut contributions = Vec::new();
                 for offer in offers {

@@ -106,7 +106,10 @@ pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
     let binders = set.names.iter().map(|name| format!("exists {name}: ")).join("");
     let (written, diagnostics) =
         parse_safety(&format!("member = {binders}({})", set.condition), SafetyKind::Error);
-    let Some(written) = written.filter(|_| diagnostics.is_empty()) else { return invalid() };
+    if !diagnostics.is_empty() {
+        return invalid();
+    }
+    let Some(written) = written else { return invalid() };
     let Ok((lowered, _)) = lower_safety(&monitor.protocol, &written) else { return invalid() };
 
     let mut names = Vec::new();

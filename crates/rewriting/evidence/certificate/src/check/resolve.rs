@@ -225,8 +225,10 @@ impl Resolver<'_> {
         for (position, place) in configuration.places.iter().enumerate() {
             let allowed = parameter_types(self.system, predicate, position);
             let component = self.component(&place.component, allowed)?;
-            let any = resolved.unobserved.first(component).filter(|_| place.state == data::UNOBSERVED);
-            let state = any.map_or_else(|| state(self.system, component, &place.state), Ok)?;
+            let state = match resolved.unobserved.first(component) {
+                Some(any) if place.state == data::UNOBSERVED => any,
+                _ => state(self.system, component, &place.state)?,
+            };
             places.push(resolved.unobserved.shown(component, state));
         }
         if let Some(fault) = self.query.formula.fault_in(&configuration.error) {

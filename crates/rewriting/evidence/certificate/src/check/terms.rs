@@ -348,11 +348,11 @@ impl Automaton {
             // A component is on one side; a set has members on both.
             pairs.extend(left.here.iter().map(|one| (*one, *not_right)));
             pairs.extend(right.here.iter().map(|other| (*not_left, *other)));
+        } else {
+            pairs.extend(left.here.iter().flat_map(|one| right.here.iter().map(|other| (*one, *other))));
         }
-        let of_set = left.here.iter().filter(|_| parts.is_empty());
-        let of_set = of_set.flat_map(|one| right.here.iter().map(|other| (*one, *other)));
         let mut here = BTreeSet::new();
-        for (one, other) in of_set.chain(pairs) {
+        for (one, other) in pairs {
             here.insert(self.join(one, other, meter)?);
         }
 

@@ -52,7 +52,9 @@ impl Unobserved {
 
     /// The place that rows show for a component in `state`.
     pub(super) fn shown(&self, component: TypeId, state: StateId) -> TypedState {
-        let first = self.first(component).filter(|_| !self.observed.contains(&(component, state)));
-        (component, first.unwrap_or(state))
+        match self.first(component) {
+            Some(first) if !self.observed.contains(&(component, state)) => (component, first),
+            _ => (component, state),
+        }
     }
 }

@@ -94,8 +94,10 @@ impl Solver {
                 pre == post
             });
         }
-        for start in starts.iter().filter(|_| !is_relative(kind)) {
-            solver.require(always, &Sum::default(), start, |_, start| kind.admits_initial(start));
+        if !is_relative(kind) {
+            for start in starts {
+                solver.require(always, &Sum::default(), start, |_, start| kind.admits_initial(start));
+            }
         }
         solver
     }

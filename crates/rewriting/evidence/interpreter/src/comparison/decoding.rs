@@ -36,8 +36,8 @@ pub(super) fn architecture<'a>(
         (None, Some(start)) => {
             // With value sorts, a recursive start predicate is the only child of a new root.
             let tree = &instance.net.tree().nodes;
-            let mut roots =
-                [0].iter().chain(tree[0].children.first().filter(|_| instance.protocol.has_value_sorts()));
+            let child = if instance.protocol.has_value_sorts() { tree[0].children.first() } else { None };
+            let mut roots = [0].iter().chain(child);
             let root =
                 roots.find(|node| system.predicates[system.rules[tree[**node].rule].head].name == start);
             let root = root.ok_or_else(|| Exit::Mismatch("has another start predicate".to_owned()))?;

@@ -156,7 +156,7 @@ impl<'a> Pair<'a> {
             }
 
             arguments.push(self.decoder.scalar(ty, value));
-            absent = name.strip_suffix(FLAG).filter(|_| value == 0);
+            absent = if value == 0 { name.strip_suffix(FLAG) } else { None };
         }
         arguments
     }

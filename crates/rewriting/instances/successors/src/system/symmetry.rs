@@ -326,7 +326,7 @@ fn coordinates(instance: &Instance<'_>, slot: SlotId) -> Vec<Coordinate> {
     let mut coordinates = Vec::from_iter(slot.owner.map(|component| Coordinate { component, stride: None }));
     let mut stride = 1;
     for (ty, &index) in instance.protocol.variables[slot.variable].indices.iter().zip(&slot.indices).rev() {
-        let indexing = ty.component().and_then(|_| component(index));
+        let indexing = if ty.component().is_some() { component(index) } else { None };
         coordinates.extend(indexing.map(|component| Coordinate { component, stride: Some(stride) }));
         stride *= instance.values(ty).count();
     }

@@ -155,7 +155,9 @@ fn triples_agree_with_the_net() {
         };
         let mut open = evolution.initial();
         let mut seen = BTreeSet::new();
-        while let Some(state) = open.pop().filter(|_| seen.len() < 20) {
+        while let Some(state) = open.pop()
+            && seen.len() < 20
+        {
             let here = marking(&state);
             if net.step_count(&here) > 500 || !seen.insert(state.clone()) {
                 continue;

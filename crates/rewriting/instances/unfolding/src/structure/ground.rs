@@ -187,8 +187,10 @@ impl<'a> Grounder<'a> {
             }
             Subformula::And(parts) | Subformula::Or(parts) => {
                 let holds = self.holds(id)?;
-                for &part in parts.iter().filter(|_| holds) {
-                    self.witness(part, found)?;
+                if holds {
+                    for &part in parts {
+                        self.witness(part, found)?;
+                    }
                 }
                 Some(holds)
             }

@@ -30,7 +30,9 @@ const MAX_LISTED: usize = 8;
 pub fn parse_term(system: &System, text: &str) -> Result<RewritingTree, Vec<Diagnostic>> {
     let mut given = None;
     let mut term = text;
-    if let Some((head, list)) = text.split_once(WITH).filter(|_| !system.bounded.is_empty()) {
+    if !system.bounded.is_empty()
+        && let Some((head, list)) = text.split_once(WITH)
+    {
         let span = Span::new(text.len() - list.len(), text.len());
         let help = format!(
             "give a bound for each type, as in `{}`",

@@ -153,7 +153,7 @@ impl<'a> Translator<'a> {
         };
         let earlier = sums.exact.iter().position(|earlier| *earlier == exact);
         // A constant base can have either type.
-        let earlier = earlier.filter(|_| matches!(exact.base, Operand::Read { .. }));
+        let earlier = if matches!(exact.base, Operand::Read { .. }) { earlier } else { None };
         let name = format!("Sum'{}", earlier.unwrap_or(sums.exact.len()) + 1);
         let result = build::name(&name, span);
         if earlier.is_none() {

@@ -401,7 +401,9 @@ impl<'a> Translator<'a> {
         scope.excluded =
             (0..excluded).map(|_| self.bind(&mut scope, "_p", Sort::PROC, start)).try_collect()?;
         let body = within_limit(self.formula(&mut scope, body)?)?;
-        names.extend(scope.excluded.into_iter().filter(|_| scope.uses_other));
+        if scope.uses_other {
+            names.extend(scope.excluded);
+        }
         let parameters = (names.into_iter().zip(&scope.locals))
             .map(|(name, local)| Parameters { domain: local.sort.translated(name.span), names: vec![name] });
         let definition =

@@ -200,7 +200,10 @@ fn selected_parameters(
     let ([index], Term::Access(default)) = (&target.indices[..], default) else { return None };
     let is_index = |name: &Ident| name.text == index.text;
     let parameter = |[left, right]: [&Term; 2]| {
-        let local = scope.local(right.name()?).filter(|_| left.name().is_some_and(is_index))?;
+        let local = scope.local(right.name()?)?;
+        if !left.name().is_some_and(is_index) {
+            return None;
+        }
         scope
             .excluded
             .iter()

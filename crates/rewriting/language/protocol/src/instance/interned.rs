@@ -59,10 +59,15 @@ impl Representation {
         }
 
         let mut commands = 0;
-        for action in protocol.actions.iter().filter(|_| protocol.has_value_sorts()) {
-            let references =
-                action.parameters.iter().map(|parameter| &parameter.ty).filter(|ty| ty.component().is_some());
-            commands = references.map(count).fold(1, usize::saturating_mul).saturating_add(commands);
+        if protocol.has_value_sorts() {
+            for action in &protocol.actions {
+                let references = action
+                    .parameters
+                    .iter()
+                    .map(|parameter| &parameter.ty)
+                    .filter(|ty| ty.component().is_some());
+                commands = references.map(count).fold(1, usize::saturating_mul).saturating_add(commands);
+            }
         }
 
         let is_small =

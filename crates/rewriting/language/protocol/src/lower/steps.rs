@@ -132,8 +132,11 @@ pub(crate) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
 
     // The architecture has lowered `critical` and the `forbid` patterns.
     for error in &system.errors {
-        let span =
-            items!(model, Critical).next().filter(|_| error.name == "critical").map(|critical| critical.span);
+        let span = if error.name == "critical" {
+            items!(model, Critical).next().map(|critical| critical.span)
+        } else {
+            None
+        };
         lowerer.protocol.properties.push(Safety {
             name: error.name.clone(),
             kind: SafetyKind::Error,

@@ -366,7 +366,9 @@ impl<'a> Printer<'a> {
     fn range(&mut self, binder: &Expr, name: &str) -> Option<Range> {
         let mut locals = Vec::new();
         let mut inner = binder;
-        while let Some(local) = inner.kind.bound_name().filter(|_| is_same_binder(binder, inner)) {
+        while let Some(local) = inner.kind.bound_name()
+            && is_same_binder(binder, inner)
+        {
             locals.push(local);
             inner = inner.operands()[0];
         }

@@ -113,7 +113,11 @@ impl Interpreter<'_> {
         };
 
         let name = || format!("`{}` of `{}`", parameter.name, action.name);
-        for value in self.selected(values).inspect_err(|_| _ = self.instance.unconfined.get_or_init(name))? {
+        let selected = self.selected(values);
+        if selected.is_err() {
+            self.instance.unconfined.get_or_init(name);
+        }
+        for value in selected? {
             let mut known = known.clone();
             note(&mut known, &parameter.ty, value);
             evaluator.bind(parameter, value);
@@ -205,7 +209,8 @@ impl Interpreter<'_> {
         }
 
         let known = &self.known(state);
-        let guide = Some(state).filter(|_| !matches!(self.selection, Selection::Random(_)));
+        let is_random = matches!(self.selection, Selection::Random(_));
+        let guide = if is_random { None } else { Some(state) };
         let actions = instance.protocol.actions.indices().map(Origin::Action);
         let mut origins =
             actions.chain(instance.interactions.indices().map(Origin::Interaction)).collect_vec();

@@ -162,9 +162,12 @@ impl<'a> Evaluator<'a> {
     /// Returns the count of the numbers `local` that satisfy `order`, if these are all below or all above some number.
     fn distance_to_end(&mut self, local: &Local, order: &Expr) -> Result<Option<i64>, Halt> {
         let instance = self.interpreter.instance;
-        let Some([low, high]) = self.ordered_numbers(order).filter(|_| instance.is_interned()) else {
+        let Some([low, high]) = self.ordered_numbers(order) else {
             return Ok(None);
         };
+        if !instance.is_interned() {
+            return Ok(None);
+        }
         let (name, other) = if low.is_local(local.id) { (low, high) } else { (high, low) };
         if !name.is_local(local.id) || other.uses(&[local.id]) {
             return Ok(None);
@@ -544,10 +547,13 @@ impl<'a> Evaluator<'a> {
             ExprKind::Sum(local, body)
                 if condition.is_count() && instance.protocol.natural(&local.ty).is_none() =>
             {
-                for value in self.range(local, body, 0)?.filter(|_| local.ty.component().is_some()) {
-                    self.bind(local, value);
-                    if self.holds(body)? {
-                        found.push(instance.value_name(&local.ty, value));
+                let values = self.range(local, body, 0)?;
+                if local.ty.component().is_some() {
+                    for value in values {
+                        self.bind(local, value);
+                        if self.holds(body)? {
+                            found.push(instance.value_name(&local.ty, value));
+                        }
                     }
                 }
             }

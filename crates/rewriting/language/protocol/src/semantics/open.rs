@@ -20,7 +20,10 @@ impl Protocol {
     /// Returns the condition under which `error` may hold only because of the bounds: no step is enabled or cut, but a
     /// value beyond the bounds may enable one. Returns `None` if the bounds never affect `error`.
     pub fn doubt_about(&self, error: &Expr) -> Option<Expr> {
-        let open = self.value_sorts.open.as_ref().filter(|_| error.reads_guards())?;
+        let open = self.value_sorts.open.as_ref()?;
+        if !error.reads_guards() {
+            return None;
+        }
         let mut conjuncts = vec![build::condition(ExprKind::Deadlock), open.clone()];
         conjuncts.extend(self.value_sorts.cut.clone().map(Expr::negated));
         Some(Expr::all(conjuncts, error.span))

@@ -219,9 +219,12 @@ impl Evaluator<'_> {
         let (leading, pattern) = pattern.split_at(dimensions);
         let owner =
             place.owner.as_ref().map(|owner| self.closed(owner)).transpose()?.flatten().and_then(component);
-        let Some(slot) = instance.slot(place.variable, owner, leading).filter(|_| absent == neutral) else {
+        let Some(slot) = instance.slot(place.variable, owner, leading) else {
             return Ok(Intervals::all());
         };
+        if absent != neutral {
+            return Ok(Intervals::all());
+        }
 
         let table = instance.table(self.state, slot);
         let written = earlier.iter().filter(|write| write.slot == slot).map(|write| &write.key[..]);

@@ -30,7 +30,11 @@ pub(super) fn warn(draft: &Draft, derivable: &Derivable, report: &mut Vec<Diagno
             for participant in &interaction.quantified {
                 let covers = |placed| may_cover(draft, &rules, rule, interaction, &placed);
                 let entry = empty.entry(participant.span).or_insert(Some(participant));
-                entry.take_if(|_| searches.next().is_none() || rule.place(participant).is_none_or(covers));
+                if entry.is_some()
+                    && (searches.next().is_none() || rule.place(participant).is_none_or(covers))
+                {
+                    *entry = None;
+                }
             }
         }
     }

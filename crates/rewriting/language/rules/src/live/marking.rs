@@ -27,7 +27,10 @@ impl Marked {
     /// Marks the component of an exhaustive `violation` of `system`. Returns `None` if it is not exhaustive, or is about no
     /// single component.
     pub fn new(system: &System, violation: &Violation, granted: &Fairness) -> Option<Marked> {
-        let waiting = violation.waiting.as_ref().filter(|_| violation.is_exhaustive)?;
+        if !violation.is_exhaustive {
+            return None;
+        }
+        let waiting = violation.waiting.as_ref()?;
         let mut marked = bare(system);
         let mut fairness = granted.clone();
 

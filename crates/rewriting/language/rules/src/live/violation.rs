@@ -370,7 +370,10 @@ impl Violation {
                 let is_fair = is_all && !ports.any(|port| uncertain.contains(&port));
                 unfair.extend((!is_fair).then_some((id, interaction_id)));
                 needs_deadlock |= is_fair && interaction.is_quantified();
-                for types in typings.into_iter().filter(|_| !interaction.is_quantified()) {
+                if interaction.is_quantified() {
+                    continue;
+                }
+                for types in typings {
                     let ready = |(&(port, variable), ty): (&(PortId, VariableId), TypeId)| {
                         let transitions = system.types[ty].transitions_on(port);
                         let certain = transitions

@@ -173,9 +173,9 @@ impl<'a> Declarations<'a> {
         }
 
         let has_unions = self.entries.values().any(|item| item.members.len() > 1);
-        errors.extend(
-            system.rules.indices().filter(|_| has_unions).filter_map(|rule| self.check_unions(system, rule)),
-        );
+        if has_unions {
+            errors.extend(system.rules.indices().filter_map(|rule| self.check_unions(system, rule)));
+        }
         errors.into_iter().unique_by(Diagnostic::span).collect()
     }
 

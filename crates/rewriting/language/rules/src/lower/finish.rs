@@ -44,7 +44,10 @@ pub(super) fn finish(
     report: &mut Report,
 ) -> Option<System> {
     let draft = findings.draft;
-    let root = draft.root.filter(|_| !report.has_errors())?;
+    if report.has_errors() {
+        return None;
+    }
+    let root = draft.root?;
     let mut predicates = findings.predicates();
     let mut rules = IndexVec::new();
     for (id, rule) in draft.rules.enumerate() {

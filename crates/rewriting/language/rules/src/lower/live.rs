@@ -53,7 +53,9 @@ pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> 
     let mut taken: FxHashMap<&str, Span> = draft.groups.groups.iter().copied().collect();
     for LivenessDefinition { name, .. } in definitions(model) {
         check_name(name, report);
-        if let Some(other) = taken.insert(&name.text, name.span).filter(|_| !is_reserved(&name.text)) {
+        if let Some(other) = taken.insert(&name.text, name.span)
+            && !is_reserved(&name.text)
+        {
             let message = format!("`{}` is defined twice", name.text);
             report.add(
                 Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "defined here")

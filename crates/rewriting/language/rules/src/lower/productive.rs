@@ -38,7 +38,7 @@ pub(crate) fn callees(draft: &Draft, head: PredicateId) -> impl Iterator<Item = 
 }
 
 /// Returns the predicates that are reachable from `starts` along `next`, including `starts`.
-pub(crate) fn reached<I: Iterator<Item = PredicateId>>(
+pub(crate) fn reached<I: IntoIterator<Item = PredicateId>>(
     draft: &Draft,
     starts: impl IntoIterator<Item = PredicateId>,
     next: impl Fn(PredicateId) -> I,

@@ -27,7 +27,10 @@ pub(super) fn check(draft: &Draft, report: &mut Report) {
                 let mistake = created_elsewhere(rule, participant)
                     .or_else(|| not_within(draft, rule, participant, &mut outside))
                     .or_else(|| earlier.find_map(|first| covered_twice(draft, rule, first, participant)));
-                let Some(mistake) = mistake.filter(|_| reported.insert(participant.span)) else { continue };
+                let Some(mistake) = mistake else { continue };
+                if !reported.insert(participant.span) {
+                    continue;
+                }
                 report.add(match participant.link_use {
                     Some(span) => mistake.label(span, "the link is used here"),
                     None => mistake,
@@ -62,7 +65,8 @@ fn not_within(
     if within == rule.head {
         return None;
     }
-    let search = || reached(draft, draft.root, |head| callees(draft, head).filter(move |_| head != within));
+    let next = |head| if head == within { Vec::new() } else { callees(draft, head).collect() };
+    let search = || reached(draft, draft.root, next);
     if !outside.entry(within).or_insert_with(search)[rule.head] {
         return None;
     }

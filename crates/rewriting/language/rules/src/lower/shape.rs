@@ -28,12 +28,14 @@ pub fn expand_shape(model: &Model) -> Result<Model, Diagnostic> {
             if let Item::Component(component) = item { Some(component.name.text.clone()) } else { None }
         })
         .collect();
-    for item in model.items.iter_mut().filter(|_| !has_rules) {
-        if let Item::System(system) = item
-            && types.contains(&system.predicate.text)
-        {
-            let part = Part::single(system.predicate.clone(), system.span);
-            *item = Item::Shape(Shape::of_part(part, system.span));
+    if !has_rules {
+        for item in &mut model.items {
+            if let Item::System(system) = item
+                && types.contains(&system.predicate.text)
+            {
+                let part = Part::single(system.predicate.clone(), system.span);
+                *item = Item::Shape(Shape::of_part(part, system.span));
+            }
         }
     }
     let Some(position) = model.items.iter().position(|item| matches!(item, Item::Shape(_))) else {

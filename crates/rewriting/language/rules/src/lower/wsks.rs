@@ -185,7 +185,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
             part =
                 part.map(|body| Resolved::Quantified(quantified.quantifier, bound.variable, Box::new(body)));
         }
-        part.filter(|_| !is_broken)
+        if is_broken { None } else { part }
     }
 
     /// Warns if a new variable shadows a name. `outer` is the number of variables in scope before its

@@ -21,7 +21,9 @@ impl Model {
             match item {
                 Item::Variables(variables) => values.extend(variables.declared.iter().map(|it| &it.name)),
                 Item::Definition(definition) => values.push(&definition.name),
-                Item::Safety(safety) => _ = properties.insert(&safety.name.text),
+                Item::Safety(safety) => {
+                    properties.insert(&safety.name.text);
+                }
                 Item::Link(link) => forbids.extend(&link.forbids),
                 Item::Rule(rule) => forbids.extend(rule.bodies.iter().flat_map(|body| &body.forbids)),
                 Item::Component(component) => {

@@ -271,7 +271,9 @@ fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
 fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
     let start = input.peek().span;
     let (input, (qualifier, name)) = qualified("a port with its variable, such as `out(x)`").parse(input)?;
-    if let Some(owner) = qualifier.as_ref().filter(|_| !input.at(Symbol::LeftParen)) {
+    if let Some(owner) = qualifier.as_ref()
+        && !input.at(Symbol::LeftParen)
+    {
         let help = format!("write `{}({})`", shortened(&name.text), shortened(&owner.text));
         let message = "a port takes its component as an argument";
         return input

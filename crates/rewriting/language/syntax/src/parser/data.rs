@@ -510,8 +510,12 @@ pub(super) fn separate_parts_from_links(items: &mut [Item]) {
     let mut links = BTreeSet::new();
     for item in items.iter() {
         match item {
-            Item::Component(component) => _ = types.insert(component.name.text.clone()),
-            Item::Link(link) => _ = links.insert(link.name.text.clone()),
+            Item::Component(component) => {
+                types.insert(component.name.text.clone());
+            }
+            Item::Link(link) => {
+                links.insert(link.name.text.clone());
+            }
             _ => {}
         }
     }

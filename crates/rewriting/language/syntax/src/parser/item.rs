@@ -75,7 +75,7 @@ fn with_hint<'a>(start: Input<'a>, result: ParseResult<'a, Item>) -> ParseResult
 /// Reports a comment in the syntax of another language, and skips to the end of its line.
 fn comment(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     let message = format!("expected an item, found {}", input.found());
-    let help = hints::construct("const").filter(|_| input.advance().at_word("define"));
+    let help = if input.advance().at_word("define") { hints::construct("const") } else { None };
     let help = help.unwrap_or("comments begin with `//`, or are enclosed in `/*` and `*/`");
     input.report(input.diagnose(&codes::UNEXPECTED, message, "").help(help));
     Ok((input.advance().skip_to(|input| input.peek().starts_line), None))
@@ -412,8 +412,8 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
 
     let diagnostic =
         Diagnostic::new(&codes::UNKNOWN_ITEM, format!("unknown {what} {}", start.found()), token.span, "");
-    if let Some(help) =
-        hints::construct(&lower).filter(|_| !candidates.contains(&lower.as_str()) || text == lower)
+    if let Some(help) = hints::construct(&lower)
+        && (!candidates.contains(&lower.as_str()) || text == lower)
         && synonym.is_none_or(|word| !candidates.contains(&word))
     {
         return diagnostic.help(help);

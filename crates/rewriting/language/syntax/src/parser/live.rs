@@ -154,7 +154,9 @@ fn leads_to(start: Span, name: Ident, input: Input<'_>) -> ParseResult<'_, Item>
 fn entry(input: Input<'_>) -> ParseResult<'_, Entry> {
     // A name before a parenthesis is a call.
     let is_word = input.kind() == TokenKind::Name && !input.is_ahead(1, Symbol::LeftParen);
-    if let Some(help) = misplaced(input).filter(|_| is_word || matches!(input.word(), "*" | "~")) {
+    if let Some(help) = misplaced(input)
+        && (is_word || matches!(input.word(), "*" | "~"))
+    {
         return input.fail(no_form(input, help));
     }
 

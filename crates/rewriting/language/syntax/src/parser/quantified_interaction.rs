@@ -61,7 +61,9 @@ fn region(input: Input<'_>) -> ParseResult<'_, Region> {
     }
     let (input, side) = side(input)?;
     let (input, within) = predicate_after("within", input)?;
-    if let Some(predicate) = within.as_ref().filter(|_| input.at(Symbol::LeftParen)) {
+    if let Some(predicate) = within.as_ref()
+        && input.at(Symbol::LeftParen)
+    {
         let message = "`within` takes a predicate name without parentheses".to_owned();
         let help = format!("write `within {}`", shortened(&predicate.text));
         return input.fail(malformed(input, message).help(help));

@@ -43,8 +43,10 @@ impl Equation {
     pub fn parse(protocol: &Protocol, text: &str) -> Result<Vec<Equation>, NoReduction> {
         let invalid = || NoReduction(format!("`{text}` is not an equation between a variable and a count"));
         let (written, diagnostics) = parse_safety(&format!("equation' = {text}"), SafetyKind::Invariant);
-        let written =
-            written.filter(|_| !diagnostics.iter().any(Diagnostic::is_error)).ok_or_else(invalid)?;
+        if diagnostics.iter().any(Diagnostic::is_error) {
+            return Err(invalid());
+        }
+        let written = written.ok_or_else(invalid)?;
         let (invariant, _) = lower_safety(protocol, &written).map_err(|_| invalid())?;
 
         let equations = Equation::all_in(protocol, &invariant.error);

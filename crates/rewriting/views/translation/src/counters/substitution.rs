@@ -126,7 +126,9 @@ impl Substitution<'_> {
                     self.types.remove(&name.id);
                     self.block(body)?;
                 }
-                Statement::Let(name, _) => _ = self.types.remove(&name.id),
+                Statement::Let(name, _) => {
+                    self.types.remove(&name.id);
+                }
                 Statement::Fail(..) => {}
             }
         }

@@ -58,7 +58,9 @@ impl Encoding {
             Some(if variable.ty.component().is_some() {
                 let is_set = component.map_or(value != NONE, |holder| value == reference(holder));
                 i64::from(is_set && view.is_started)
-            } else if let Some(sort) = variable.ty.sort().filter(|_| value != NONE) {
+            } else if let Some(sort) = variable.ty.sort()
+                && value != NONE
+            {
                 i64::from(self.compared.contains(&sort) && value == view.distinguished)
             } else {
                 value

@@ -396,12 +396,14 @@ impl Builder<'_> {
     /// Adds the conditions that a participant of a rule's interaction has a fault, and the named ones are ready.
     fn add_port_faults(&self, behavior: &Behavior, union: &mut Union) {
         let places = |port: PortId, is_ready: bool| -> Places {
-            let offers = behavior.ports.iter().filter(|offer| offer.port == port);
-            let moves = offers.flat_map(|offer| {
-                sources(offer.ty, &offer.faulty)
-                    .chain(sources(offer.ty, &offer.moves).filter(move |_| is_ready))
-            });
-            moves.sorted().dedup().collect()
+            let mut moves = Vec::new();
+            for offer in behavior.ports.iter().filter(|offer| offer.port == port) {
+                moves.extend(sources(offer.ty, &offer.faulty));
+                if is_ready {
+                    moves.extend(sources(offer.ty, &offer.moves));
+                }
+            }
+            moves.into_iter().sorted().dedup().collect()
         };
 
         let is_written =

@@ -518,7 +518,10 @@ impl<'r, 'a> Run<'r, 'a> {
     /// Chooses whether `body` has the value `truth` for some value of `local`.
     fn exists(&mut self, local: &Local, body: &Expr, truth: bool) -> Running<bool> {
         let Sweep { is_found, witnesses } = self.sweep(local, &|run| Ok(run.holds(body)? == truth))?;
-        let Some(ty) = local.ty.component().filter(|_| !is_found && !witnesses.is_empty()) else {
+        if is_found || witnesses.is_empty() {
+            return Ok(is_found);
+        }
+        let Some(ty) = local.ty.component() else {
             return Ok(is_found);
         };
         let is_witness = |row: &Row| witnesses.contains(&(row.from, row.is_related));

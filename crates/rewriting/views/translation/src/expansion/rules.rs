@@ -123,7 +123,8 @@ pub(super) fn is_region(system: &System, ty: TypeId, relation: TreeRelation) -> 
     let rules =
         |predicate: PredicateId| system.predicates[predicate].rules.iter().map(|id| &system.rules[*id]);
     let calls = |predicate| rules(predicate).flat_map(Rule::predicate_atoms).map(|call| call.predicate);
-    let outside = reachable([system.root], |predicate| calls(predicate).filter(move |_| predicate != bound));
+    let next = |predicate| if predicate == bound { Vec::new() } else { calls(predicate).collect() };
+    let outside = reachable([system.root], next);
     let mut atoms = outside
         .into_iter()
         .filter(|predicate| *predicate != bound)

@@ -107,9 +107,11 @@ impl Table {
 
         let is_finite_scalar =
             stored.tests == [own_test] && protocol.variables[variable].ty.component().is_none();
-        match flag.filter(|_| is_finite_scalar) {
-            Some(flag) => self.merge(flag, stored.place, values, &Value::Named(stored.placeholder)),
-            None => self.push(stored.assuming(&[]), values),
+        match flag {
+            Some(flag) if is_finite_scalar => {
+                self.merge(flag, stored.place, values, &Value::Named(stored.placeholder))
+            }
+            _ => self.push(stored.assuming(&[]), values),
         }
     }
 

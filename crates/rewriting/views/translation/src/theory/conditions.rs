@@ -66,7 +66,9 @@ impl Translation<'_> {
             condition = Formula::all([condition, is_running]);
 
             // No step is enabled or cut.
-            if let Some(enabled) = self.protocol.value_sorts.enabled.as_ref().filter(|_| !uncut.is_empty()) {
+            if !uncut.is_empty()
+                && let Some(enabled) = self.protocol.value_sorts.enabled.as_ref()
+            {
                 condition = Formula::all([condition, self.condition(enabled)?.holds.negated()]);
             }
         }

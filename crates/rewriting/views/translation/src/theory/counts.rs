@@ -246,7 +246,7 @@ impl Translation<'_> {
                 count.condition.atoms().filter(|atom| self.theory.fields[atom.field].is_threshold());
             inner.extend(thresholds.filter(|atom| atom.arguments.iter().all(is_anchor)));
         }
-        inner.first().copied().filter(|_| inner.iter().unique().count() <= MAX_INNER).cloned()
+        if inner.iter().unique().count() <= MAX_INNER { inner.first().copied().cloned() } else { None }
     }
 
     /// Removes the pairs of counts whose sum is 0.
@@ -265,7 +265,9 @@ impl Translation<'_> {
                     && normal(other) == normal(&count)
             });
             match opposite {
-                Some(position) => _ = linear.counts.remove(position),
+                Some(position) => {
+                    linear.counts.remove(position);
+                }
                 None => linear.counts.push(count),
             }
         }
@@ -362,9 +364,10 @@ impl Translation<'_> {
 
     /// Returns the formula that a sum of counts with positive factors is at least `needed`.
     fn sum_reaches(&mut self, counts: &[Counted], needed: i64) -> Formula {
-        let Some((first, others)) = counts.split_first().filter(|_| needed > 0) else {
-            return Formula::constant(needed <= 0);
-        };
+        if needed <= 0 {
+            return Formula::constant(true);
+        }
+        let Some((first, others)) = counts.split_first() else { return Formula::constant(false) };
 
         let mut cases = Vec::new();
         for share in 0..=(needed + first.factor - 1) / first.factor {

@@ -81,8 +81,8 @@ fn is_enclosed(system: &System, head: PredicateId, bound: PredicateId) -> bool {
             .flat_map(|rule| system.rules[*rule].predicate_atoms())
             .map(|call| call.predicate)
     };
-    let outside =
-        reachable([system.root], |predicate| callees(predicate).filter(move |_| predicate != bound));
+    let next = |predicate| if predicate == bound { Vec::new() } else { callees(predicate).collect() };
+    let outside = reachable([system.root], next);
     !reachable(callees(bound), callees).into_iter().contains(&bound)
         && (head == bound || !outside.into_iter().contains(&head))
 }
@@ -116,9 +116,11 @@ fn shape(system: &System, rule: &Rule, interaction: &Interaction) -> (Shape, Vec
                     bounds.push(Bound::Side(side, position(rule.atoms[atom].variables()[0])));
                 }
                 if let Some(bound) = within {
-                    match created.filter(|_| is_enclosed(system, rule.head, bound)) {
-                        Some(variable) => bounds.push(Bound::Within(bound, position(variable))),
-                        None => is_exact = false,
+                    match created {
+                        Some(variable) if is_enclosed(system, rule.head, bound) => {
+                            bounds.push(Bound::Within(bound, position(variable)))
+                        }
+                        _ => is_exact = false,
                     }
                 }
             }
@@ -182,7 +184,8 @@ impl Translation<'_> {
                 return unsupported("an interaction has too many combinations of types");
             }
             let is_trivial = shape.arity == 1 && is_everywhere(system, types[0], uses);
-            let draft = self.typed_interaction(shape, relation.filter(|_| !is_trivial), &names, &types);
+            let relation = if is_trivial { None } else { relation };
+            let draft = self.typed_interaction(shape, relation, &names, &types);
             self.add_step(draft, None, &[])?;
         }
         Ok(())

@@ -131,7 +131,10 @@ pub(super) fn cuts(protocol: &Protocol, variable: VariableId) -> Option<Vec<i64>
     let mut note = |expression: &Expr| {
         is_read |= reads(expression);
         let (ExprKind::Compare(_, both) | ExprKind::Arithmetic(_, both)) = &expression.kind else { return };
-        for operand in both.iter().filter(|_| expression.contains(&reads)) {
+        if !expression.contains(&reads) {
+            return;
+        }
+        for operand in both.iter() {
             match (&expression.kind, &operand.kind) {
                 (ExprKind::Compare(..), ExprKind::Constant(bound)) => constants.push(*bound),
                 (ExprKind::Arithmetic(Arithmetic::Add, _), ExprKind::Constant(step @ 2..)) => {

@@ -391,7 +391,9 @@ impl Translation<'_> {
         };
 
         match *frame {
-            Frame::Let(local, bound) => drop(self.bind(local, bound)?),
+            Frame::Let(local, bound) => {
+                self.bind(local, bound)?;
+            }
             Frame::If(test, truth) => {
                 path.condition =
                     Formula::all([path.condition, self.condition(test)?.holds.negated_if(!truth)]);

@@ -175,9 +175,9 @@ impl Eliminator<'_> {
         for conjunct in guard.conjuncts() {
             is_used |= conjunct.uses(&self.sets);
             accepts_bounds &= !(is_used && self.can_fault(conjunct));
-            match self.bound(conjunct).filter(|_| accepts_bounds) {
-                Some(bound) => self.bounds.push(bound),
-                None => conjuncts.extend(self.inequalities(conjunct)),
+            match self.bound(conjunct) {
+                Some(bound) if accepts_bounds => self.bounds.push(bound),
+                _ => conjuncts.extend(self.inequalities(conjunct)),
             }
         }
 

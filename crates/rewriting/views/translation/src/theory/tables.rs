@@ -80,7 +80,7 @@ impl Translation<'_> {
             for part in distributed(&condition) {
                 // A case fits a table if it tests a finite field, and assigns a constant or keeps that very field.
                 let row = self.row(&part);
-                let value = constant(&update).filter(|_| range.sort().is_none());
+                let value = if range.sort().is_none() { constant(&update) } else { None };
                 let is_unchanged = |(row, _): &(Row, Mask)| row.atom == target && update == Update::Keep;
                 let Some((row, mask)) = row.filter(|row| value.is_some() || is_unchanged(row)) else {
                     match update {

@@ -54,7 +54,10 @@ pub fn trees(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Sto
             if trees.iter().flat_map(|tree| &tree.nodes).all(|node| node.rule != rule) {
                 trees.extend(tree_along(system, &path));
             }
-            for call in system.rules[rule].predicate_atoms().filter(|_| path.len() < MAX_SMALL_SIZE) {
+            if path.len() >= MAX_SMALL_SIZE {
+                continue;
+            }
+            for call in system.rules[rule].predicate_atoms() {
                 paths.entry(call.predicate).or_insert_with(|| {
                     open.push_back(call.predicate);
                     path.clone()
@@ -173,10 +176,11 @@ impl<'a> Samples<'a> {
                 Some(model) if random.below(3) > 0 => Some(model[slot]),
                 _ => {
                     let ty = instance.slot_type(slot);
-                    let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
-                    random
-                        .choose(&instance.values(ty).take(2 * MAX_SMALL_SIZE).chain(unbounded).collect_vec())
-                        .copied()
+                    let mut values = instance.values(ty).take(2 * MAX_SMALL_SIZE).collect_vec();
+                    if ty.sort().is_some() {
+                        values.extend([UNIT, 2 * UNIT, 3 * UNIT]);
+                    }
+                    random.choose(&values).copied()
                 }
             });
             Some(interpreter.spread(&values.collect::<Option<_>>()?))
@@ -227,11 +231,13 @@ impl<'a> Samples<'a> {
 pub fn initial_state(interpreter: &Interpreter<'_>, number: usize) -> Option<State> {
     let mut random = Random::new(number as u64);
     let mut partial = interpreter.partial();
-    for slot in interpreter.instance.slots.indices().filter(|_| number > 0) {
-        if partial[slot] == UNSET {
-            partial[slot] = *random.choose(&interpreter.initial_values(slot, &partial).ok()?)?;
-            if !interpreter.may_be_initial(&partial).ok()? {
-                partial[slot] = UNSET;
+    if number > 0 {
+        for slot in interpreter.instance.slots.indices() {
+            if partial[slot] == UNSET {
+                partial[slot] = *random.choose(&interpreter.initial_values(slot, &partial).ok()?)?;
+                if !interpreter.may_be_initial(&partial).ok()? {
+                    partial[slot] = UNSET;
+                }
             }
         }
     }

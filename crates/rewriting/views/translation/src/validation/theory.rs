@@ -94,8 +94,9 @@ fn relations(theory: &Theory, instance: &Instance<'_>) -> IndexVec<FieldId, Tupl
     let mut all: IndexVec<FieldId, Tuples> = IndexVec::new();
     for field in theory.fields.iter() {
         let mut tuples = Tuples::default();
-        let mut add =
-            |tuple: &[ComponentId]| _ = tuples.insert(tuple.iter().copied().map(reference).collect());
+        let mut add = |tuple: &[ComponentId]| {
+            tuples.insert(tuple.iter().copied().map(reference).collect());
+        };
         match &field.meaning {
             Meaning::Tree(relation) => {
                 let tree = Relations::new(
@@ -236,9 +237,8 @@ impl<'a> Structure<'a> {
             });
         };
         let mut arguments = arguments.into_iter();
-        let owner = self.instance.protocol.variables[source.variable]
-            .owner
-            .and_then(|_| component(arguments.next()?));
+        let has_owner = self.instance.protocol.variables[source.variable].owner.is_some();
+        let owner = if has_owner { arguments.next().and_then(component) } else { None };
         if let Some(constant) = self.instance.fixed_number(source.variable, owner) {
             return constant;
         }

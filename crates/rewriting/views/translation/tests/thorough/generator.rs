@@ -195,7 +195,9 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
                     .filter_map(|property| translation.goal(SafetyGoal::Condition(&property.error)).err());
                 reasons.extend(declined.map(|reason| reason.to_string()));
             }
-            Err(reason) => _ = reasons.insert(reason.to_string()),
+            Err(reason) => {
+                reasons.insert(reason.to_string());
+            }
         }
     }
     for seed in 0..50 {

@@ -142,21 +142,23 @@ fn compare(texts: [String; 2], count: usize) -> Vec<Behavior> {
         long.slots.indices().map(|slot| long.values(long.slot_type(slot)).collect_vec()).collect_vec();
     let mut random = Random::new(1);
     let mut behaviors = Vec::new();
-    for round in (0..count).filter(|_| !values.contains(&Vec::new())) {
-        // Some rounds prefer empty or full sets.
-        let pick = |values: &Vec<i64>| match round % 4 {
-            0 if random.chance(80) => values[0],
-            1 if random.chance(80) => values[values.len() - 1],
-            _ => *random.pick(values),
-        };
-        let state = values.iter().map(pick).collect();
-        let behavior = Behavior::of(&short, &state);
-        assert_eq!(behavior, Behavior::of(&long, &state), "{state:?}");
-        for entry in short.entries() {
-            let parsed = short.entry_named(entry, &short.entry_value(entry, &state));
-            assert_eq!(parsed, Some(short.entry_slots(entry).map(|slot| state[slot]).collect()));
+    if !values.contains(&Vec::new()) {
+        for round in 0..count {
+            // Some rounds prefer empty or full sets.
+            let pick = |values: &Vec<i64>| match round % 4 {
+                0 if random.chance(80) => values[0],
+                1 if random.chance(80) => values[values.len() - 1],
+                _ => *random.pick(values),
+            };
+            let state = values.iter().map(pick).collect();
+            let behavior = Behavior::of(&short, &state);
+            assert_eq!(behavior, Behavior::of(&long, &state), "{state:?}");
+            for entry in short.entries() {
+                let parsed = short.entry_named(entry, &short.entry_value(entry, &state));
+                assert_eq!(parsed, Some(short.entry_slots(entry).map(|slot| state[slot]).collect()));
+            }
+            behaviors.push(behavior);
         }
-        behaviors.push(behavior);
     }
     behaviors
 }

@@ -143,7 +143,9 @@ impl<'c> Chooser<'c> {
                     condition,
                     choices.iter().map(|(outline, _)| outline.clone()).collect(),
                 )?;
-                choices.retain(|_| !forced.contains(&position));
+                if forced.contains(&position) {
+                    choices.clear();
+                }
                 choices.extend(firing.into_iter().map(|outline| (outline, true)));
                 position += 1;
                 choices = weakest(query, store, choices, &self.to_come[position])?;
@@ -184,7 +186,11 @@ impl<'c> Chooser<'c> {
         let slots = junction.slots(&junction.result).into_iter().map(|slot| outline.slots[slot]).collect();
         let outline = Outline { slots, ..outline };
         for chosen in groups.into_iter().multi_cartesian_product() {
-            let groups = chosen.into_iter().flatten().filter(|_| !query.features.is_empty()).collect();
+            let groups = if query.features.is_empty() {
+                Default::default()
+            } else {
+                chosen.into_iter().flatten().collect()
+            };
             choices.push((Outline { groups, ..outline.clone() }, false));
             hold(choices.len(), junction.variables.len())?;
         }

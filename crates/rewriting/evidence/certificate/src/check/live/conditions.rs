@@ -152,7 +152,9 @@ impl Deriver<'_> {
             let takes = numbering.moves(roles.clone().flat_map(|at| moving[at].ones()));
             let others = roles.flat_map(|at| parties[at].moves.difference(&moving[at]));
             let mut places = numbering.places(others.map(|edge| numbering.ends[edge][end]));
-            places.extend(party.states.zeroes().filter(|_| party.is_all()));
+            if party.is_all() {
+                places.extend(party.states.zeroes());
+            }
             self.condition(
                 Statement { subject: party.role.clone(), count: party.is_picked().into(), takes, places },
                 test,

@@ -225,7 +225,9 @@ impl Slots {
             let allowed =
                 needs.iter().skip(position).fold(slot.allowed.clone(), |moves, (_, more)| &moves | more);
             let cycles = Demands { allowed, ..slot.clone() }.cycles(query)?;
-            if let Some((bit, moves)) = needs.get(position).filter(|_| !cycles.is_empty()) {
+            if let Some((bit, moves)) = needs.get(position)
+                && !cycles.is_empty()
+            {
                 open.push((slot.clone().taking(moves), position + 1, needed | 1 << bit));
                 open.push((slot, position + 1, needed));
                 continue;

@@ -106,7 +106,11 @@ fn open(
         Some(Position::Below) => (!is_meets).then_some(At::Below),
         Some(Position::Hidden) => is_meets.then_some(At::Hidden),
         Some(Position::Parameter(at)) => {
-            parameter(at, Ownership::Owned).filter(|_| is_meets).map(At::Variable)
+            if is_meets {
+                parameter(at, Ownership::Owned).map(At::Variable)
+            } else {
+                None
+            }
         }
     });
 

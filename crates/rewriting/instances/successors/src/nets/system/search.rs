@@ -68,7 +68,9 @@ pub struct NetExploration {
 impl NetExploration {
     /// The result of a search for `errors` errors whose budget was exhausted before it began. Informs the cluster.
     fn withdrawn(stop: Stop, errors: usize, limits: &Limits<'_>) -> Self {
-        limits.job.inspect(|job| job.withdraw(stop, limits.budget));
+        if let Some(job) = limits.job {
+            job.withdraw(stop, limits.budget);
+        }
         NetExploration {
             end: End::Stopped(stop),
             states: 0,

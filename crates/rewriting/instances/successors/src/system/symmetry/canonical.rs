@@ -131,8 +131,9 @@ impl Quotient<'_> {
             buffers.operations += 2 * (buffers.state.filled.len() + self.orbits.len());
             self.refine(buffers);
             self.arrange(buffers);
-            match self.significant_tie(buffers).filter(|_| buffers.work < MAX_WORK) {
+            match self.significant_tie(buffers) {
                 None => return,
+                Some(_) if buffers.work >= MAX_WORK => return,
                 Some(tied) if count(&buffers.colors) <= count(&buffers.coarser) => break tied,
                 Some(_) => {}
             }

@@ -132,7 +132,10 @@ pub(crate) fn allow_all_sizes(protocol: &Protocol) -> bool {
         // An elimination is exact over the integers if all bounds on one side have the factor 1 (Pugh, 1991).
         let is_exact = rows.iter().all(|row| row.coefficients[parameter] <= 1)
             || rows.iter().all(|row| row.coefficients[parameter] >= -1);
-        let Some(rest) = project(rows, [parameter]).filter(|_| is_exact) else { return false };
+        if !is_exact {
+            return false;
+        }
+        let Some(rest) = project(rows, [parameter]) else { return false };
         rows = rest;
     }
 

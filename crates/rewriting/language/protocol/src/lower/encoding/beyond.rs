@@ -154,7 +154,7 @@ impl<'a> Beyond<'a> {
     /// Returns the initial value of an element that has an index above K.
     fn element(&self, place: &Place) -> Option<i64> {
         let is_beyond = place.indices.iter().any(|index| self.least(index) > Some(0));
-        self.protocol.variables[place.variable].initial.constant().filter(|_| is_beyond)
+        if is_beyond { self.protocol.variables[place.variable].initial.constant() } else { None }
     }
 
     fn junction(&self, operands: &[Expr], decisive: i64) -> Option<i64> {
@@ -214,7 +214,7 @@ impl<'a> Beyond<'a> {
             }
             Arithmetic::Subtract | Arithmetic::Divide | Arithmetic::Modulo => false,
         };
-        self.least(growing).filter(|_| is_no_smaller)
+        if is_no_smaller { self.least(growing) } else { None }
     }
 
     fn is_nonnegative(&self, ideal: &Expr) -> bool {

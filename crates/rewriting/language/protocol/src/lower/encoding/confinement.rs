@@ -24,11 +24,8 @@ pub(super) fn check(protocol: &Protocol, ideal: &Expr, violating: Option<bool>) 
         ExprKind::And(operands) | ExprKind::Or(operands) => {
             let one_suffices = violating == Some(matches!(ideal.kind, ExprKind::Or(_)));
             for (position, operand) in operands.iter().enumerate() {
-                check(
-                    protocol,
-                    operand,
-                    violating.filter(|_| one_suffices || position + 1 == operands.len()),
-                )?;
+                let violating = if one_suffices || position + 1 == operands.len() { violating } else { None };
+                check(protocol, operand, violating)?;
             }
             Ok(())
         }

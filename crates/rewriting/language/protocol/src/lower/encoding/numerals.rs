@@ -64,7 +64,10 @@ struct Survey<'a> {
 
 impl Survey<'_> {
     fn note(&mut self, ty: &Type, value: i64) {
-        if let Some(ty) = ty.component().filter(|_| value > MAX_CHAIN && !self.protocol.is_signed(ty)) {
+        if value > MAX_CHAIN
+            && !self.protocol.is_signed(ty)
+            && let Some(ty) = ty.component()
+        {
             self.numerals.insert(Numeral { ty, value });
         }
     }

@@ -46,7 +46,9 @@ pub(crate) fn lower(
     let mut by_property = BTreeMap::new();
     for (name, item) in properties.iter().filter(|(_, item)| !item.hints().is_empty()) {
         match resolve(model, protocol, &properties, item) {
-            Ok(hints) => _ = by_property.insert((*name).to_owned(), hints),
+            Ok(hints) => {
+                by_property.insert((*name).to_owned(), hints);
+            }
             Err(error) => report.push(error),
         }
     }
@@ -136,7 +138,9 @@ fn cycle(properties: &Properties<'_>, by_property: &BTreeMap<String, Hints>) -> 
                 .flat_map(|hints| &hints.lemmas)
                 .filter(move |lemma| *lemma != user)
         },
-        |cycle| _ = found.get_or_insert(cycle),
+        |cycle| {
+            found.get_or_insert(cycle);
+        },
     );
 
     let cycle = found?;

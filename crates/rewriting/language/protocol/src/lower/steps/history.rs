@@ -47,7 +47,7 @@ pub(crate) fn operands<'d>(protocol: &Protocol, definition: &'d Definition) -> O
     let names = &protocol.names;
     let is_hidden = names.links.contains_key(LONGER)
         || matches!(names.globals.get(LONGER), Some((Global::Definition(_), _)));
-    arguments[..].try_into().ok().filter(|_| name.text == LONGER && !is_hidden)
+    if name.text == LONGER && !is_hidden { arguments[..].try_into().ok() } else { None }
 }
 
 fn variable_of(protocol: &Protocol, name: &str) -> Option<VariableId> {

@@ -234,7 +234,7 @@ impl<'a> Scope<'a> {
 
     /// The type whose variables need no prefix. Definitions do not see them.
     fn visible_owner(&self) -> Option<TypeId> {
-        self.owner.filter(|_| self.expanding.is_empty())
+        if self.expanding.is_empty() { self.owner } else { None }
     }
 
     pub(crate) fn own_variable(&self, name: &str) -> Option<VariableId> {
@@ -376,12 +376,12 @@ impl<'a> Scope<'a> {
             };
         }
 
-        let value = match protocol
-            .names
-            .globals
-            .get(&name.text)
-            .filter(|_| self.own_variable(&name.text).is_none())
-        {
+        let global = if self.own_variable(&name.text).is_none() {
+            protocol.names.globals.get(&name.text)
+        } else {
+            None
+        };
+        let value = match global {
             Some((Global::Constant(value), _)) => Ok(self.number(*value, span).into()),
             Some((Global::Symbol(symbol), _)) => {
                 let value = symbol.index() as i64;
@@ -536,14 +536,17 @@ impl<'a> Scope<'a> {
 
     /// Returns the type of the components that `reference` refers to.
     pub(crate) fn component_type(&self, reference: &Expr) -> Lowering<TypeId> {
-        reference.ty.component().filter(|_| !self.protocol.is_value_sort(&reference.ty)).ok_or_else(|| {
-            let message = format!(
-                "expected a component, found a value of type `{}`",
-                self.protocol.type_name(&reference.ty)
-            );
-            let help = "use a parameter or a variable whose type is a component type";
-            Diagnostic::new(&codes::WRONG_TYPE, message, reference.span, "").help(help)
-        })
+        if let Some(ty) = reference.ty.component()
+            && !self.protocol.is_value_sort(&reference.ty)
+        {
+            return Ok(ty);
+        }
+        let message = format!(
+            "expected a component, found a value of type `{}`",
+            self.protocol.type_name(&reference.ty)
+        );
+        let help = "use a parameter or a variable whose type is a component type";
+        Err(Diagnostic::new(&codes::WRONG_TYPE, message, reference.span, "").help(help))
     }
 
     fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {

@@ -73,7 +73,7 @@ impl Scope<'_> {
     pub(crate) fn type_named(&self, name: &Ident) -> Option<DataType> {
         let names = &self.protocol.names;
         let is_taken = self.is_declared(&name.text) || names.errors.contains_key(&name.text);
-        names.types.get(&name.text).filter(|_| !is_taken).cloned()
+        if is_taken { None } else { names.types.get(&name.text).cloned() }
     }
 
     /// Returns the set of all values of a type.

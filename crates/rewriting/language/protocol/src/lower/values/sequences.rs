@@ -131,7 +131,7 @@ impl<'a> Scope<'a> {
     pub(crate) fn appended(&mut self, mut sequence: Sequence, written: &[Expression]) -> Lowering<Sequence> {
         // Literals alone do not fix the type, because a later element may show that they are natural numbers.
         let is_typed = matches!(sequence.form, Form::Empty) || sequence.form.has_variable();
-        let expected = sequence.element.clone().filter(|_| is_typed);
+        let expected = if is_typed { sequence.element.clone() } else { None };
         for expression in written {
             let mut value = match &expected {
                 Some(ty) => self.typed(expression, ty)?,
