@@ -287,7 +287,7 @@ impl<'a> Indexer<'a> {
                 for states in live.from.iter().chain(&live.to) {
                     match states {
                         States::Named(None, name) if !self.builder.has(STATE, &name.text) => {
-                            _ = self.name(name)
+                            self.name(name);
                         }
                         States::Named(component, state) => self.state(component.as_ref(), state),
                         States::All(component) => self.global(TYPE, [component]),
@@ -299,8 +299,10 @@ impl<'a> Indexer<'a> {
                 if let Some(binder) = &response.binder {
                     binder.groups().for_each(|group| self.bind_typed(LOCAL, &group.names, &group.domain));
                 }
-                let written = response.from.iter().filter(|_| !response.is_recurrence);
-                self.values(written.chain([&response.to]));
+                if !response.is_recurrence {
+                    self.values(&response.from);
+                }
+                self.values([&response.to]);
             }
             Item::Fairness(fairness) => {
                 fairness.items.iter().flat_map(|item| &item.members).for_each(|item| self.transitions(item))
@@ -317,7 +319,9 @@ impl<'a> Indexer<'a> {
         self.builder.declare_unnamed(SYSTEM, "system", shape.span);
         for part in &shape.parts {
             self.global(TYPE, [&part.name]);
-            part.initial.iter().for_each(|set| _ = self.states(&part.name.text, set));
+            if let Some(set) = &part.initial {
+                self.states(&part.name.text, set);
+            }
             self.initial_values(&part.name, &part.values);
         }
         self.global(LINK, &shape.links);
@@ -443,7 +447,9 @@ impl<'a> Indexer<'a> {
 
     fn forbid(&mut self, forbid: &'a Forbid) {
         match &forbid.name {
-            Some(name) => _ = self.builder.declare(ERROR, "", name, forbid.span),
+            Some(name) => {
+                self.builder.declare(ERROR, "", name, forbid.span);
+            }
             None => self.builder.declare_unnamed(ERROR, "forbidden", forbid.span),
         }
         for atom in forbid.patterns.iter().flat_map(|pattern| &pattern.atoms) {

@@ -60,7 +60,7 @@ fn of_instance(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    let nets = model.as_nets().filter(|_| programs::temporal(model, format, about).is_none());
+    let nets = if programs::temporal(model, format, about).is_none() { model.as_nets() } else { None };
     let (Some(core), Some(errors)) = (nets, net_errors(model, format, about)) else {
         return programs::emit(model, format, about, budget);
     };

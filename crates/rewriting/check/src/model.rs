@@ -174,7 +174,7 @@ impl RewritingModel {
     pub(crate) fn exported_expansion(&self) -> Option<&TrivialExpansion> {
         let mut conditions = self.goals.iter().flat_map(Goal::conditions);
         let reads_variable = conditions.any(|condition| condition.mentions(|id| !self.protocol.is_state(id)));
-        self.trivial.as_deref().filter(|_| !reads_variable)
+        if reads_variable { None } else { self.trivial.as_deref() }
     }
 
     /// The model with the rules of its trivial expansion, if each instance is one marked net of that.

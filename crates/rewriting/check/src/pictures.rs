@@ -193,7 +193,9 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
     let is_full = about.is_full || about.is_animated;
     let mut view = View { is_full, is_animated: about.is_animated, ..View::default() };
     let mut marking = scene.marking.clone();
-    if let Some(trace) = about.trace.filter(|_| !about.is_animated) {
+    if let Some(trace) = about.trace
+        && !about.is_animated
+    {
         let length = trace.steps.len();
         let position = position(trace, about);
         if scene.valuation.is_none() {
@@ -227,7 +229,10 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
 /// Adds the waits of the last state of `trace`, if that state is shown, and marks the stuck components.
 fn highlight_stuck(scene: Scene<'_>, trace: &Trace, about: &About<'_>, view: &mut View) {
     let is_shown = about.is_animated || position(trace, about) == trace.steps.len();
-    let Some(stuck) = trace.stuck.as_ref().filter(|_| is_shown) else { return };
+    if !is_shown {
+        return;
+    }
+    let Some(stuck) = trace.stuck.as_ref() else { return };
     view.waits.clone_from(&stuck.waits);
 
     // The page sets its own marks. A marked component is never omitted, so too many would leave no picture.

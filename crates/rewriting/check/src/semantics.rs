@@ -505,11 +505,10 @@ impl Semantics for Reference<'_> {
                     Contents::Other
                 },
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
-                colors: slot
-                    .owner
-                    .filter(|_| is_state)
-                    .map(|owner| colors[instance.type_of(owner).index()].clone())
-                    .unwrap_or_default(),
+                colors: match slot.owner {
+                    Some(owner) if is_state => colors[instance.type_of(owner).index()].clone(),
+                    _ => Default::default(),
+                },
             }
         });
         let tree = Some(print_term(&core.system, instance.net.tree()));
@@ -565,12 +564,10 @@ impl Semantics for Reference<'_> {
         let mut keys =
             pictures::locations(&self.model.core.system, instance.net, &instance.marking(&state.values));
         let pointer = |(slot, &value): (SlotId, &i64)| {
-            let is_reference = !instance.has_tables(instance.slots[slot].variable);
-            Pointer::new(
-                instance,
-                slot,
-                instance.referent(instance.slot_type(slot), value).filter(|_| is_reference)?,
-            )
+            if instance.has_tables(instance.slots[slot].variable) {
+                return None;
+            }
+            Pointer::new(instance, slot, instance.referent(instance.slot_type(slot), value)?)
         };
         keys.extend(state.values.enumerate().filter_map(pointer).map(Pointer::key));
         keys
@@ -587,7 +584,9 @@ impl Semantics for Reference<'_> {
         }
         let mut state = self.interpreter.partial();
         for (&entry, chosen) in self.entries.iter().zip(chosen) {
-            if let Some(chosen) = chosen.as_ref().filter(|_| self.is_unset(entry, &state)) {
+            if let Some(chosen) = chosen.as_ref()
+                && self.is_unset(entry, &state)
+            {
                 self.fill(&mut state, entry, &self.slot_values(entry, chosen)?);
             }
         }

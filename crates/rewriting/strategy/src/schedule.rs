@@ -88,7 +88,8 @@ pub fn solve<'s>(
         }
 
         // The premise gets long turns of its own only once it matters, and then catches up.
-        let Some(mut slot) = missed.pop_front_if(|_| has_proof).or_else(|| schedule.next()) else { break };
+        let overdue = if has_proof { missed.pop_front() } else { None };
+        let Some(mut slot) = overdue.or_else(|| schedule.next()) else { break };
         if premise.is_some() && !has_proof && slot.round >= PREMISE_ROUNDS {
             missed.push_back(Slot { takers: Takers::Only(selected), ..slot });
             slot.takers = Takers::AllBut(selected);
@@ -154,7 +155,10 @@ fn search_for_start(problem: &Problem<'_>, budget: &Budget) -> Result<(), Invali
 
         // Only more work can get the search further.
         let has_work_left = searched? > 0;
-        let Some(gap) = queries[0].gap.as_ref().filter(|_| !has_work_left) else { break };
+        if has_work_left {
+            break;
+        }
+        let Some(gap) = queries[0].gap.as_ref() else { break };
         first = gap.size.max(first);
     }
     Ok(())
@@ -502,7 +506,9 @@ impl<'p, 's> Scheduler<'p, 's> {
             Err(Ending::Invalid(invalid)) => return Err(invalid),
             Err(Ending::Diagnosed) => unreachable!("a turn is interrupted only once"),
             Err(Ending::Postponed | Ending::Waiting) => {}
-            Err(Ending::Paused) => _ = state.paused.insert(position),
+            Err(Ending::Paused) => {
+                state.paused.insert(position);
+            }
             Err(ending @ (Ending::Exhausted | Ending::Declined(_))) => {
                 state.ended.insert(position);
                 state.each.remove(&position);

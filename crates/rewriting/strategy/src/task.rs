@@ -428,7 +428,10 @@ impl<'a> Task<'a> {
 
     /// Returns the counterexample to induction that the clause engine has found, if the property is still open.
     pub fn counterexample_to_induction(&self) -> Option<&Counterexample> {
-        for obstacle in self.obstacles.iter().filter(|_| self.decision.is_none()) {
+        if self.decision.is_some() {
+            return None;
+        }
+        for obstacle in &self.obstacles {
             if let Obstacle::Clauses(outcomes, position) = obstacle
                 && let Outcome::Unknown(_, Some(Diagnosis::NotInductive(found))) =
                     &outcomes.outcomes[*position]
@@ -441,8 +444,12 @@ impl<'a> Task<'a> {
 
     /// Returns the reason why Z3 has not proved the property, if it has had its turn and the property is still open.
     pub fn smt_gap(&self) -> Option<&SmtGap> {
-        let mut obstacles = self.obstacles.iter().filter(|_| self.decision.is_none());
-        obstacles.find_map(|obstacle| if let Obstacle::Smt(gap) = obstacle { Some(gap) } else { None })
+        if self.decision.is_some() {
+            return None;
+        }
+        self.obstacles
+            .iter()
+            .find_map(|obstacle| if let Obstacle::Smt(gap) = obstacle { Some(gap) } else { None })
     }
 
     /// Whether the property is open, and some method has found a counterexample to induction.

@@ -258,8 +258,10 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
 fn with_suggestion(text: &str, reason: String) -> String {
     let name = text.split(':').next().unwrap_or(text);
     let names = INVARIANTS.iter().filter_map(|choice| choice.name.split(':').next());
-    match nearest(name, names.clone()).filter(|_| !names.clone().any(|known| known == name)) {
-        Some(near) => format!("{reason}; did you mean `{near}`?"),
-        None => reason,
+    match nearest(name, names.clone()) {
+        Some(near) if !names.clone().any(|known| known == name) => {
+            format!("{reason}; did you mean `{near}`?")
+        }
+        _ => reason,
     }
 }

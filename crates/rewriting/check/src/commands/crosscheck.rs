@@ -109,7 +109,7 @@ pub(crate) fn crosscheck(
         Reason::StateLimit if limit.text.contains("--max-states") => Unknown::state_limit(max_states),
         _ => limit,
     });
-    let unfired = table.unfired.filter(|_| table.states_left < max_states);
+    let unfired = if table.states_left < max_states { table.unfired } else { None };
     Crosscheck {
         sizes: table.sizes,
         comparisons: results
@@ -221,15 +221,14 @@ impl<'a> Row<'a> {
         totals: &Totals,
         budget: &Budget,
     ) -> Option<Unknown> {
-        let limit = query.gap.filter(|_| query.result.is_none()).map(|Unsearched { why: limit, .. }| {
-            match limit.reason {
-                Reason::Unsupported => Unknown::new(
-                    limit.reason,
-                    format!("`{}` has no result for all sizes to compare", query.property.name),
-                ),
-                _ => limit,
+        let limit = match query.gap {
+            _ if query.result.is_some() => None,
+            Some(Unsearched { why, .. }) if why.reason == Reason::Unsupported => {
+                let text = format!("`{}` has no result for all sizes to compare", query.property.name);
+                Some(Unknown::new(why.reason, text))
             }
-        });
+            gap => gap.map(|gap| gap.why),
+        };
 
         let worded = query
             .result
@@ -364,7 +363,9 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>, bound
             }
         }
     }
-    if let Some(&size) = row.faulty.first().filter(|_| row.seen.smallest.is_none()) {
+    if let Some(&size) = row.faulty.first()
+        && row.seen.smallest.is_none()
+    {
         comparison.text += &format!(
             "; runs end at a runtime error with {}",
             explored(system, bounds, sizes::of_total, size)

@@ -180,8 +180,15 @@ fn parts(
         format!("{}: {}", system.pattern_groups[pattern.group], conditions.join(", "))
     });
     // In a deep tree, even a single path can be long, so check the budget for each line.
-    let section = |key: &'static str, count: usize, lines: &mut dyn Iterator<Item = String>| {
-        let lines = lines.take(limit).take_while(|_| budget.check().is_ok()).collect_vec();
+    let section = |key: &'static str, count: usize, all: &mut dyn Iterator<Item = String>| {
+        let mut lines = Vec::new();
+        for line in all.take(limit) {
+            if budget.check().is_err() {
+                break;
+            }
+            lines.push(line);
+        }
+
         let mut text = count.to_string();
         text.extend(lines.iter().map(|line| format!("\n  {line}")));
         text.extend(

@@ -266,7 +266,9 @@ impl<'a> Context<'a> {
                 "<" | "⟨" => context.in_angles = true,
                 ">" | "⟩" => (context.in_angles, context.in_forbid) = (false, false),
                 "(" => context.parentheses.push(cursor.is_name(previous) || previous == "]"),
-                ")" => _ = context.parentheses.pop(),
+                ")" => {
+                    context.parentheses.pop();
+                }
                 "[" => context.component = Some(previous),
                 "]" => context.component = None,
                 _ if is_binding && cursor.is_name(token) => context.variables.push(token),

@@ -74,7 +74,9 @@ impl<'a> Indexer<'a> {
             // In the outline, the span of the whole declaration would nest its variables.
             let symbol = self.builder.declare(kind, owner, &declared.name, declared.name.span);
             self.builder.quote(symbol, span);
-            declared.indices.iter().for_each(|index| _ = self.written_type(index, span));
+            for index in &declared.indices {
+                self.written_type(index, span);
+            }
             let entity = Entity {
                 kind,
                 ty,
@@ -155,9 +157,11 @@ impl<'a> Indexer<'a> {
         let scope = self.builder.enter();
         for statement in &block.statements {
             match &statement.kind {
-                StatementKind::Assert(condition) => _ = self.value(condition),
+                StatementKind::Assert(condition) => {
+                    self.value(condition);
+                }
                 StatementKind::Assign(sides) | StatementKind::Update(_, sides) => {
-                    _ = self.compatible(None, sides.iter())
+                    self.compatible(None, sides.iter());
                 }
                 StatementKind::Let(name, value) => {
                     let ty = self.value(value);
@@ -180,7 +184,9 @@ impl<'a> Indexer<'a> {
     }
 
     pub(super) fn values(&mut self, expressions: impl IntoIterator<Item = &'a Expression>) {
-        expressions.into_iter().for_each(|expression| _ = self.value(expression));
+        for expression in expressions {
+            self.value(expression);
+        }
     }
 
     /// Indexes expressions that have a common type, which may be known to be `ty`, and returns that type. If
@@ -193,7 +199,9 @@ impl<'a> Indexer<'a> {
         let (nones, others): (Vec<_>, Vec<_>) =
             expressions.into_iter().partition(|part| part.is_word("none"));
         let ty = others.into_iter().fold(ty, |ty, other| ty.or(self.value(other)));
-        self.values(nones.into_iter().filter(|_| ty.is_none()));
+        if ty.is_none() {
+            self.values(nones);
+        }
         ty
     }
 
@@ -242,8 +250,12 @@ impl<'a> Indexer<'a> {
             Kind::In(operands) => {
                 let ty = self.value(&operands[0]);
                 match &operands[1].kind {
-                    Kind::Set(members) => _ = self.compatible(ty, members),
-                    _ => _ = self.value(&operands[1]),
+                    Kind::Set(members) => {
+                        self.compatible(ty, members);
+                    }
+                    _ => {
+                        self.value(&operands[1]);
+                    }
                 }
             }
             Kind::Formula(formula) => self.component_formula(formula),
@@ -251,7 +263,9 @@ impl<'a> Indexer<'a> {
                 self.relation(relation);
                 self.values(operands.iter());
             }
-            _ => _ = self.compatible(None, expression.operands()),
+            _ => {
+                self.compatible(None, expression.operands());
+            }
         }
         None
     }
@@ -260,10 +274,14 @@ impl<'a> Indexer<'a> {
     fn counted(&mut self, term: &'a CountTerm) {
         match &term.component {
             Some(owner) if !self.builder.has(TYPE, &owner.text) => {
-                _ = self.name(owner).and_then(|owner| self.member(owner, &term.state))
+                if let Some(owner) = self.name(owner) {
+                    self.member(owner, &term.state);
+                }
             }
             None if self.builder.has(TYPE, &term.state.text) => self.global(TYPE, [&term.state]),
-            None if !self.builder.has(STATE, &term.state.text) => _ = self.name(&term.state),
+            None if !self.builder.has(STATE, &term.state.text) => {
+                self.name(&term.state);
+            }
             component => self.state(component.as_ref(), &term.state),
         }
     }
@@ -306,7 +324,9 @@ impl<'a> Indexer<'a> {
         if parents.iter().any(|parent| self.environment.exposed.contains(parent)) {
             parents.retain(|parent| self.environment.exposed.contains(parent));
         }
-        parents.into_iter().for_each(|parent| _ = self.builder.mention(STATE, parent, name));
+        for parent in parents {
+            self.builder.mention(STATE, parent, name);
+        }
         None
     }
 

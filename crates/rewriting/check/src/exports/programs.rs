@@ -105,7 +105,9 @@ pub(super) fn emit(
 
     // A loop states the bounds wherever they may hide a step, so they cause no deadlock.
     let may_exceed = format!("{}({bounds})", export::MAY_EXCEED);
-    if let Some(open) = model.protocol.value_sorts.open.as_ref().filter(|_| format == export::LTS.name) {
+    if format == export::LTS.name
+        && let Some(open) = model.protocol.value_sorts.open.as_ref()
+    {
         let open = ground::error_condition(instance, open, budget).map_err(not_built)?;
         triples.add_loop(may_exceed.clone(), open.if_live);
     }

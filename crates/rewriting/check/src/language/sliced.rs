@@ -145,18 +145,22 @@ impl Model for Sliced {
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         let serves_all = about.properties.is_empty() && exports::is_of_instance(format);
-        match self.in_slice(about.properties).filter(|_| !serves_all || self.is_complete()) {
-            Some(ids) => self.slice.emit(format, &About { properties: &ids, ..*about }, budget),
-            None => self.selected_whole()?.emit(format, about, budget),
+        match self.in_slice(about.properties) {
+            Some(ids) if !serves_all || self.is_complete() => {
+                self.slice.emit(format, &About { properties: &ids, ..*about }, budget)
+            }
+            _ => self.selected_whole()?.emit(format, about, budget),
         }
     }
 
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
         let shows_run = about.trace.is_some() || about.is_animated;
         let has_result = about.result.is_none_or(|result| self.slice.find(&result.property.name).is_some());
-        match self.in_slice(about.properties).filter(|_| has_result && !shows_run) {
-            Some(ids) => self.slice.draw(picture, &About { properties: &ids, ..*about }, budget),
-            None => self.selected_whole()?.draw(picture, about, budget),
+        match self.in_slice(about.properties) {
+            Some(ids) if has_result && !shows_run => {
+                self.slice.draw(picture, &About { properties: &ids, ..*about }, budget)
+            }
+            _ => self.selected_whole()?.draw(picture, about, budget),
         }
     }
 
@@ -267,7 +271,7 @@ impl Family for Sliced {
         }
 
         // Its bounds usually leave some rows open, so only a limit that ends its table counts.
-        let limit = whole.incomplete.filter(|_| whole.sizes.len() < table.sizes.len());
+        let limit = if whole.sizes.len() < table.sizes.len() { whole.incomplete } else { None };
         Crosscheck {
             lowering: worse(table.lowering, whole.lowering),
             incomplete: table.incomplete.or(limit),

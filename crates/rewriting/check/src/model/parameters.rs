@@ -107,7 +107,10 @@ impl RewritingModel {
 
     /// Warns about the first selected instance that the assumptions exclude, if the bounds may be the cause.
     pub(crate) fn skipped_by_bounds(&self, budget: &Budget) -> Option<Diagnostic> {
-        let selected = self.selected.as_ref().filter(|_| !self.protocol.parameters.limits.is_empty())?;
+        if self.protocol.parameters.limits.is_empty() {
+            return None;
+        }
+        let selected = self.selected.as_ref()?;
         let mut instances = selected.all(&self.core.system, Signature::default());
         while let Ok(Some(net)) = instances.next(budget) {
             if self.subject().excludes(&net, budget) {

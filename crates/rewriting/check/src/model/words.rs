@@ -96,7 +96,10 @@ pub(crate) fn moves(system: &System, net: &Net, step: &NetTransition) -> String 
 /// to read.
 pub(crate) fn smallest(protocol: &Protocol) -> Option<Detail> {
     let system = &protocol.architecture;
-    let tree = &smallest_tree(system).filter(|_| protocol.parameters.conditions == 0)?;
+    if protocol.parameters.conditions != 0 {
+        return None;
+    }
+    let tree = &smallest_tree(system)?;
     let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
     let text = [sizes::of_tree(system, tree)].iter().chain(&term).join(", ");
     Some(
@@ -114,9 +117,9 @@ pub(crate) fn participant(quantifier: Option<Quantifier>, port: &str) -> String 
 pub(crate) fn variable(protocol: &Protocol, id: VariableId) -> String {
     let name = &protocol.variables[id].name;
     let is_ambiguous = protocol.variables.iter().filter(|other| other.name == *name).count() > 1;
-    match protocol.variables[id].owner.filter(|_| is_ambiguous) {
-        Some(owner) => format!("`{}.{name}`", protocol.architecture.types[owner].name),
-        None => format!("`{name}`"),
+    match protocol.variables[id].owner {
+        Some(owner) if is_ambiguous => format!("`{}.{name}`", protocol.architecture.types[owner].name),
+        _ => format!("`{name}`"),
     }
 }
 

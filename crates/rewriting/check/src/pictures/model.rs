@@ -53,7 +53,7 @@ pub(crate) fn draw(
             pictures::draw_scene(picture, model, Some(scene), None, about, budget)
         }),
         "architecture" | "tree" | "paths" => model.with_instance(budget, |instance| {
-            let trace = about.trace.filter(|_| picture != "tree");
+            let trace = if picture == "tree" { None } else { about.trace };
             let valuation = Valuation::new(instance, &About { trace, ..*about })?;
             let mut net = Cow::Borrowed(instance.net);
             if model.protocol.has_value_sorts() {

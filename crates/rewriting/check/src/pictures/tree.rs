@@ -109,8 +109,7 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
     let node_box = |(index, nodes): (usize, Vec<usize>)| {
         let rule = &system.rules[tree.nodes[nodes[0]].rule];
         let children = nodes.iter().flat_map(|&node| &tree.nodes[node].children).map(|&child| box_of[child]);
-        let atoms = rule.instance_atoms().enumerate().filter(|_| nodes.len() == 1);
-        let rows = atoms.filter_map(|(position, atom)| {
+        let rows = rule.instance_atoms().enumerate().filter_map(|(position, atom)| {
             let id = net.component_at(nodes[0], position)?;
             let component = &net.components()[id];
             let names = [&component.name, &rule.variables[atom.variable].name, scene.state_name(id)];
@@ -120,7 +119,7 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
         });
         NodeBox {
             rule: &rule.label,
-            components: rows.collect(),
+            components: if nodes.len() == 1 { rows.collect() } else { Vec::new() },
             stops: Vec::new(),
             children: children.filter(|&child| child != index).collect(),
             nodes,

@@ -11,7 +11,10 @@ use crate::model::{RewritingModel, words};
 
 /// Adds advice to an unknown result for all sizes. The most useful advice comes first.
 pub(crate) fn advise(model: &RewritingModel, result: &mut CheckResult, options: &Options<'_>) {
-    let Some(evidence) = Evidence::of(result).filter(|_| result.verdict() == Verdict::Unknown) else {
+    if result.verdict() != Verdict::Unknown {
+        return;
+    }
+    let Some(evidence) = Evidence::of(result) else {
         return;
     };
     let advisor = Advisor { model, kind: result.property.kind, request: &model.request(&result.property) };

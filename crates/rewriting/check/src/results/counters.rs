@@ -132,7 +132,7 @@ fn state_equation(protocol: &Protocol, counter: VariableId) -> Advice {
         .map(|local| format!("forall {} in {}: ", local.name, protocol.type_name(&local.ty)))
         .join("");
     let mut operands = names.into_iter().map(|local| local.name);
-    let owner = protocol.variables[counter].owner.and_then(|_| operands.next());
+    let owner = if protocol.variables[counter].owner.is_some() { operands.next() } else { None };
     let place = protocol.place_text(counter, owner.as_deref(), &operands.collect_vec());
 
     let ty = &protocol.architecture.types[protocol.counters.bounds[&counter]].name;

@@ -99,7 +99,10 @@ pub(crate) fn or_searched(
     let Concluder { model, options, .. } = checker;
     let is_open = result.verdict() == Verdict::Unknown && budget.check().is_ok();
     let is_ltl = matches!(model.get(id)?.1, Goal::Temporal(Temporal::Ltl(_)));
-    let Some(largest) = searchable_size(checker).filter(|_| is_open && !is_ltl) else { return Ok(result) };
+    let Some(largest) = searchable_size(checker) else { return Ok(result) };
+    if !is_open || is_ltl {
+        return Ok(result);
+    }
 
     let options = Options {
         max_states: options.max_states.or(Some(MAX_STATES)),

@@ -60,7 +60,10 @@ pub(crate) struct StuckComponent {
 
 /// Searches briefly for a stuck component.
 pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option<StuckComponent> {
-    let local = LocalDeadlock::new(&model.protocol).filter(|_| !model.dialect.is_imported)?;
+    if model.dialect.is_imported {
+        return None;
+    }
+    let local = LocalDeadlock::new(&model.protocol)?;
     let local = without_sinks(&model.protocol, &local);
     search(model, local.clone(), budget)?;
 

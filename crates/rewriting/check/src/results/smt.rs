@@ -85,7 +85,10 @@ pub(crate) fn add_gap(model: &RewritingModel, gap: &SmtGap, result: &mut CheckRe
 /// Returns the advice to get a current Z3, if an old one has given up.
 pub(crate) fn upgrade(problem: &Problem<'_>, gap: &SmtGap) -> Option<Advice> {
     let has_given_up = matches!(gap, SmtGap::Open(_, open) if open.counterexample.is_none());
-    let version = problem.outdated_solver().filter(|_| has_given_up)?;
+    let version = problem.outdated_solver()?;
+    if !has_given_up {
+        return None;
+    }
     let text =
         format!("Z3 {version} is old, and a current version may find the proof: `pip install z3-solver`");
     Some(Advice { text, command: Vec::new() })

@@ -70,7 +70,7 @@ pub(crate) fn refuted(
     let mut reference = Reference::new(model, interpreter);
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
     // The trace of a local deadlock lists all stuck components instead.
-    let witness = component.filter(|_| !matches!(temporal, Temporal::LocalDeadlock(_)));
+    let witness = if matches!(temporal, Temporal::LocalDeadlock(_)) { None } else { component };
     let witnesses = Vec::from_iter(witness.map(|component| reference.name(component)));
     let mut scope = reference.scope(property, &lasso.run.initial);
     let details = reference.confirm(property, &lasso.run)?;

@@ -132,7 +132,7 @@ fn without_values(model: &RewritingModel, size: usize) -> usize {
 /// Returns the sizes per type by which a result describes the instances with up to `size` components.
 fn cited_counts(model: &RewritingModel, size: usize, starts: &Starts) -> Option<Counts> {
     // Every instance within some sizes per type is also within their total. But all those may lack an initial state.
-    let balanced = || balanced_counts(&model.protocol, size).filter(|_| starts.vacuous.is_empty());
+    let balanced = || if starts.vacuous.is_empty() { balanced_counts(&model.protocol, size) } else { None };
     sizes::per_type(&model.core.system, size).or_else(balanced)
 }
 
@@ -167,7 +167,9 @@ pub(crate) fn result(
     let mut why = task.why(budget);
 
     // No lemma would help. The driver then reports `fault` with its trace, unless the run has been stopped.
-    if let Some(faulty) = problem.seen.borrow().faulty.as_ref().filter(|_| !model.is_fault(task.property)) {
+    if let Some(faulty) = problem.seen.borrow().faulty.as_ref()
+        && !model.is_fault(task.property)
+    {
         let text = format!("a runtime error is reachable with {}", sizes::of_tree(system, faulty));
         if budget.check().is_ok() && why.reason != Reason::Unsupported {
             let why = Unknown::new(Reason::RuntimeError, format!("not proved, because {text}"));

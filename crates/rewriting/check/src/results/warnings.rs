@@ -123,7 +123,9 @@ fn never_waits(model: &RewritingModel, id: PropertyId, budget: &Budget) -> Optio
     let scope = if model.selected.is_some() { " in the selected instances" } else { "" };
     let message = format!("`{name}` holds vacuously: the left side of `~>` is never true{scope}");
     let mut warning = Diagnostic::new(&VACUOUS_LEADS_TO, message, span.unwrap_or_default(), "");
-    warning.labels.retain(|_| span.is_some());
+    if span.is_none() {
+        warning.labels.clear();
+    }
     Some(warning.help("check the condition, and the steps that should make it true"))
 }
 

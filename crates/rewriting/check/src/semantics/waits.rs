@@ -322,7 +322,7 @@ impl Explainer<'_> {
                 Origin::Interaction(_) => step.involved.iter().any(|involved| is_eager(&step, involved)),
             };
             if is_ready || !pattern.is_empty() {
-                let state = Some(self.state).filter(|_| is_in_source);
+                let state = is_in_source.then_some(self.state);
                 let name = instance.origin_name(state, step.origin, &step.arguments);
                 let steps = if is_ready { &mut ready } else { &mut unready };
                 steps.extend(name.contains(pattern).then_some((name, step)));
@@ -440,8 +440,8 @@ fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Op
     awaited.components.remove(&component);
     let needs = obstacles.iter().map(|obstacle| obstacle.need).sorted().dedup().collect();
     let is_passive = readiness == Readiness::Untested;
-    let way =
-        Way { is_passive, step: seen, needs, awaited, holder: waiting_actor(step).filter(|_| is_passive) };
+    let holder = if is_passive { waiting_actor(step) } else { None };
+    let way = Way { is_passive, step: seen, needs, awaited, holder };
     Some(Candidate { way, is_indirect: own.is_some() || !is_changed, distance })
 }
 
@@ -492,13 +492,13 @@ fn merged(ways: &[Way]) -> Vec<Way> {
     for way in ways {
         let is_alike =
             |other: &&mut Way| other.step == way.step && other.needs == way.needs && is_choice(other);
-        match merged.iter_mut().find(is_alike).filter(|_| is_choice(way)) {
-            Some(other) => {
+        match merged.iter_mut().find(is_alike) {
+            Some(other) if is_choice(way) => {
                 other.awaited.components.extend(&way.awaited.components);
                 other.awaited.is_shared |= way.awaited.is_shared;
                 other.awaited.is_choice = true;
             }
-            None => merged.push(Way {
+            _ => merged.push(Way {
                 awaited: Cause { is_choice: is_choice(way), ..way.awaited.clone() },
                 ..way.clone()
             }),

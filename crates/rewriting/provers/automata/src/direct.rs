@@ -365,9 +365,12 @@ impl<'e> Learner<'e, '_> {
 
             let joins = derivation.joins(net);
             let mut refuted = None;
-            let uniform =
-                [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
-            for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
+            let uniform: &[_] = if self.prefers_uniform {
+                &[Some(Uniform::ByType), Some(Uniform::ByAtom), None]
+            } else {
+                &[None]
+            };
+            for (&uniform, &kind) in uniform.iter().cartesian_product(kinds) {
                 let budget = &self.budget;
                 let found = match uniform {
                     Some(uniform) => {

@@ -63,7 +63,8 @@ impl Member<'_> {
                 Member::Weighted(_, weights) => {
                     measure.of_move(picked, weights[transition.from.index()], weights[transition.to.index()])
                 }
-                Member::At(_, state) => measure.of_move(picked, 1, 0).filter(|_| transition.from == state),
+                Member::At(_, state) if transition.from == state => measure.of_move(picked, 1, 0),
+                Member::At(..) => None,
             }));
         };
         match role {

@@ -398,7 +398,7 @@ impl Pattern {
         };
         let is_wide =
             cube.sorts.len() > 4 && !literals.iter().all(|literal| is_static(theory, literal.place.field()));
-        let symmetric = set_of(cube.elements().skip(1).filter(|_| is_wide).filter(is_symmetric));
+        let symmetric = if is_wide { set_of(cube.elements().skip(1).filter(is_symmetric)) } else { 0 };
         Pattern { sorts: cube.sorts.clone(), literals, starts, symmetric }
     }
 

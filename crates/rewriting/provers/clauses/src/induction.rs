@@ -355,7 +355,7 @@ impl Claims {
 
     /// Gives up a claim, with the others of its property, and reopens the obligations that have assumed them.
     fn drop(&mut self, dropped: usize) {
-        let property = self.all[dropped].property().filter(|_| !self.all[dropped].is_case());
+        let property = if self.all[dropped].is_case() { None } else { self.all[dropped].property() };
         let is_related = |claim: &Claim| property.is_some() && claim.property() == property;
         let dropped = self.all.iter().positions(is_related).chain([dropped]).collect_vec();
         for (position, claim) in self.all.iter_mut().enumerate() {
@@ -512,8 +512,12 @@ impl Claims {
         failure: Failure,
         conflicts: usize,
     ) -> Result<bool, Stop> {
-        let lemmas = self.lemmas().map(|(position, _)| position).filter(|_| failure != Failure::Initial);
-        let assumptions = self.assumptions(finite, setting, claim, failure, &lemmas.collect_vec())?;
+        let lemmas = if failure == Failure::Initial {
+            Vec::new()
+        } else {
+            self.lemmas().map(|(position, _)| position).collect()
+        };
+        let assumptions = self.assumptions(finite, setting, claim, failure, &lemmas)?;
         Ok(finite.sat.solve(&assumptions, conflicts, setting.effort)? == Some(true))
     }
 

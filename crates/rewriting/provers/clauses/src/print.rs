@@ -269,7 +269,7 @@ impl<'a> Printer<'a> {
         let source = &self.translation.sources[&atom.field];
         let variable = &protocol.variables[source.variable];
         let mut arguments = atom.arguments.iter().map(|name| &names[position(*name)]);
-        let owner = variable.owner.and_then(|_| arguments.next()).map(String::as_str);
+        let owner = if variable.owner.is_some() { arguments.next().map(String::as_str) } else { None };
         let indices = source.indices.iter().zip(&variable.indices).filter_map(|(index, ty)| {
             index.map(|index| protocol.constant_name(ty, index)).or_else(|| arguments.next().cloned())
         });
@@ -542,8 +542,8 @@ impl<'a> Printer<'a> {
 
             let (mut premises, mut rest): (Vec<_>, Vec<_>) =
                 conjuncts.into_iter().partition(|text| text.is_premise);
-            while let Some(positive) =
-                rest.iter().position(|text| text.is_positive).filter(|_| rest.len() > 1)
+            while rest.len() > 1
+                && let Some(positive) = rest.iter().position(|text| text.is_positive)
             {
                 premises.push(rest.remove(positive));
             }

@@ -99,7 +99,9 @@ impl<'a> Samples<'a> {
             let signature = Signature { relations: [Relation::Above].into(), ..Signature::default() };
             let mut trees = trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature);
             let mut all = Vec::new();
-            while let Some(tree) = trees.next_within(&effort.budget)?.filter(|_| all.len() < 8 * MAX_TREES) {
+            while let Some(tree) = trees.next_within(&effort.budget)?
+                && all.len() < 8 * MAX_TREES
+            {
                 all.push(tree);
             }
             for tree in all.iter().step_by(all.len().div_ceil(MAX_TREES).max(1)) {

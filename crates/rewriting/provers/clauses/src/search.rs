@@ -505,7 +505,9 @@ impl<'a> Search<'a> {
                 self.wrong_candidates += 1;
                 self.purge();
             }
-            Err(Interrupt::Paused) => _ = self.purge(),
+            Err(Interrupt::Paused) => {
+                self.purge();
+            }
             Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
             Err(Interrupt::Ends(ending)) => {
                 for root in std::mem::take(&mut self.roots) {
@@ -622,14 +624,17 @@ impl<'a> Search<'a> {
             .collect_vec();
 
         let body = cube.export().body();
-        for (step, definition) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
-            let components = definition.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
-            for (scope, region) in expander.preimage(cube, &body, definition)? {
-                bad_cubes.push(to_block(
-                    Origin::Step(step),
-                    region,
-                    components.clone().map(|(name, _)| scope.get(*name)).collect(),
-                ));
+        if origin == Origin::Start {
+            for (step, definition) in self.theory.steps.enumerate() {
+                let components =
+                    definition.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
+                for (scope, region) in expander.preimage(cube, &body, definition)? {
+                    bad_cubes.push(to_block(
+                        Origin::Step(step),
+                        region,
+                        components.clone().map(|(name, _)| scope.get(*name)).collect(),
+                    ));
+                }
             }
         }
         Ok(bad_cubes)

@@ -260,10 +260,12 @@ impl Writer<'_> {
 
     /// Returns the query that `claims` hold, in a deadlock if `goal` is about deadlocks.
     fn error(&self, goal: &ErrorStates, mut claims: Vec<String>) -> Query {
-        for step in self.theory.steps.iter().filter(|_| goal.is_deadlock) {
-            let components = step.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
-            let components = components.map(|(parameter, sort)| (*parameter, Some(*sort))).collect_vec();
-            claims.push(self.forall(&components, format!("(not {})", self.formula(&step.enabled))));
+        if goal.is_deadlock {
+            for step in &self.theory.steps {
+                let components = step.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
+                let components = components.map(|(parameter, sort)| (*parameter, Some(*sort))).collect_vec();
+                claims.push(self.forall(&components, format!("(not {})", self.formula(&step.enabled))));
+            }
         }
         Query { title: "the error".to_owned(), declarations: String::new(), claims }
     }

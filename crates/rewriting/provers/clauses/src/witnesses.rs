@@ -173,8 +173,11 @@ pub(crate) fn neighbors(theory: &mut Theory, effort: &Effort, links: &[FieldId])
 /// that no step assigns.
 pub(crate) fn landmarks(theory: &mut Theory, effort: &Effort) -> Proposed {
     let sorts = component_sorts(theory);
-    let mut all =
-        sorts.iter().filter(|_| sorts.len() > 1).map(|sort| (*sort, Formula::constant(true))).collect_vec();
+    let mut all = if sorts.len() > 1 {
+        sorts.iter().map(|sort| (*sort, Formula::constant(true))).collect_vec()
+    } else {
+        Vec::new()
+    };
     for (id, field) in theory
         .fields
         .enumerate()

@@ -186,7 +186,9 @@ impl Effects<'_> {
             // The value reads the state before the step, so it includes the earlier changes.
             match value.and_then(|value| self.offset(variable, value, effect[position])) {
                 Some(offset) => effect[position] = offset,
-                None => _ = self.irregular.insert(position),
+                None => {
+                    self.irregular.insert(position);
+                }
             }
         }
     }

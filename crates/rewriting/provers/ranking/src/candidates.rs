@@ -136,7 +136,7 @@ fn order_tests(protocol: &Protocol, [left, right]: [VariableId; 2]) -> Vec<Templ
     let variables = [left, right].map(|id| &protocol.variables[id]);
     let Ok(Some(sort)) = variables
         .iter()
-        .map(|variable| variable.ty.sort().filter(|_| variable.indices.is_empty()))
+        .map(|variable| if variable.indices.is_empty() { variable.ty.sort() } else { None })
         .all_equal_value()
     else {
         return Vec::new();
@@ -154,11 +154,13 @@ fn order_tests(protocol: &Protocol, [left, right]: [VariableId; 2]) -> Vec<Templ
         tests.push(test(all([compare(first, Comparison::NotEqual, none()), is_less.clone()])));
     }
 
-    for (free, bound) in names.iter().zip(names.iter().rev()).filter(|_| names.len() == 2) {
-        tests.push(Template {
-            names: vec![free.clone()],
-            body: exists(slice::from_ref(bound), is_less.clone()),
-        });
+    if names.len() == 2 {
+        for (free, bound) in names.iter().zip(names.iter().rev()) {
+            tests.push(Template {
+                names: vec![free.clone()],
+                body: exists(slice::from_ref(bound), is_less.clone()),
+            });
+        }
     }
     tests
 }

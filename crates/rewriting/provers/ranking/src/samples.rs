@@ -208,7 +208,10 @@ impl<'a> Samples<'a> {
         let bounds = sampled_bounds(system);
         let end = self.instances.len() + INSTANCES;
         for _ in 0..MAX_TREES {
-            let Some(tree) = trees.next_within(budget)?.filter(|_| self.instances.len() < end) else { break };
+            let Some(tree) = trees.next_within(budget)? else { break };
+            if self.instances.len() >= end {
+                break;
+            }
             let is_first = self.instances.is_empty();
             self.add(&system.with_bounds(tree.clone(), &bounds), budget, initial_states)?;
 

@@ -498,7 +498,10 @@ impl Search<'_> {
 
             let is_enabled = |point: &Point| self.waits.members(&self.enabled[position], *point) != 0;
             let points = self.points.iter().copied().filter(is_enabled).collect_vec();
-            for set in choices(action).iter().filter(|_| !points.is_empty()) {
+            if points.is_empty() {
+                continue;
+            }
+            for set in &choices(action) {
                 let Some(set) = self.sampled_choices(action, set)? else { continue };
                 if points.iter().any(|point| self.enabled(position, &set, *point) != 0) {
                     let mut candidate_lemmas = levels.iter().map(|&&by| EventualClaim::Disabled {

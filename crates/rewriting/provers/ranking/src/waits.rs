@@ -319,17 +319,19 @@ impl<'a> Waits<'a> {
 
         let before = self.members(table, step.source);
         let after = self.members(table, step.target);
-        for owner in (0..owners).filter(|_| before != after) {
-            let width = table.tuples[step.source.instance].len() / owners;
-            let added = row(after & !before, owner, width).count_ones();
-            let removed = row(before & !after, owner, width).count_ones();
-            let (raises, lowers) = match measure {
-                Measure::Members => (added > 0, removed > 0),
-                Measure::Complement => (removed > 0, added > 0),
-                Measure::Size => (added > removed.min(1), removed > 0 && added == 0),
-            };
-            effect.raised |= Members::from(raises) << owner;
-            effect.lowered |= Members::from(lowers) << owner;
+        if before != after {
+            for owner in 0..owners {
+                let width = table.tuples[step.source.instance].len() / owners;
+                let added = row(after & !before, owner, width).count_ones();
+                let removed = row(before & !after, owner, width).count_ones();
+                let (raises, lowers) = match measure {
+                    Measure::Members => (added > 0, removed > 0),
+                    Measure::Complement => (removed > 0, added > 0),
+                    Measure::Size => (added > removed.min(1), removed > 0 && added == 0),
+                };
+                effect.raised |= Members::from(raises) << owner;
+                effect.lowered |= Members::from(lowers) << owner;
+            }
         }
         effect
     }

@@ -188,7 +188,9 @@ impl<'a> Export<'a> {
             match export.add_property(position) {
                 Ok(()) => {}
                 Err(stop @ NoExport::Stopped(_)) => return Err(stop),
-                Err(reason) => _ = export.declined.insert(position, reason),
+                Err(reason) => {
+                    export.declined.insert(position, reason);
+                }
             }
         }
         Ok(export)
@@ -203,7 +205,9 @@ impl<'a> Export<'a> {
     fn add_property(&mut self, position: usize) -> Exported<()> {
         let Property { ideal, is_proved, .. } = self.properties[position];
         let before = ideal.map(|error| self.violation(error, &[])).transpose()?;
-        if let Some(violation) = before.as_ref().filter(|_| ideal.is_some_and(Expr::reads_guards)) {
+        if let Some(violation) = before.as_ref()
+            && ideal.is_some_and(Expr::reads_guards)
+        {
             for formula in self.cases(violation) {
                 self.obligations.push(Obligation { property: position, moment: Moment::State, formula });
             }

@@ -28,7 +28,10 @@ pub fn choose(subject: Subject<'_>, budget: &Budget) -> Option<Pinned> {
     }
 
     let system = subject.architecture();
-    let Some(tree) = largest_size(system).and_then(|_| smallest_tree(system)) else {
+    if largest_size(system).is_none() {
+        return Some(Pinned::Large);
+    }
+    let Some(tree) = smallest_tree(system) else {
         return Some(Pinned::Large);
     };
     let net = unfold(system, &tree);

@@ -242,10 +242,13 @@ pub(super) fn concluded(
     for (goal, violation) in reached.goals[1..].iter().zip_eq(violations) {
         // The search has gone on for the goals that could be decided everywhere.
         let is_affected = reached.incomplete != Some(Incomplete::Goal) || goal.undecided > 0;
-        let limit = limit
-            .clone()
-            .filter(|_| is_affected)
-            .or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
+        let limit = match &limit {
+            Some(limit) if is_affected => Some(limit.clone()),
+            _ => match limits.budget.check() {
+                Err(stop) if goal.count > 0 => Some(Unknown::from(stop)),
+                _ => None,
+            },
+        };
         found.push(match (&goal.run, limit) {
             (Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {
                 Ok(counterexample) => counterexample.map(Status::Violated),
@@ -391,7 +394,7 @@ pub(crate) fn renumbered(interpreter: &Interpreter<'_>, mut run: Counterexample)
         }));
         ends.push(values.len());
     }
-    let of_sort = |value: &i64, sort: &Option<SortId>| sort.filter(|_| *value != NONE);
+    let of_sort = |value: &i64, sort: &Option<SortId>| if *value == NONE { None } else { *sort };
     for (sort, all) in
         numbered.indices().zip(numbered.iter_mut()).filter(|(sort, _)| protocol.sorts[*sort].is_ordered)
     {

@@ -147,9 +147,12 @@ fn least_admitted(protocol: &Protocol, weights: &[i128], limit: usize) -> usize 
 /// Whether the assumptions may allow these numbers of components and values.
 pub(crate) fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
     let mut rows = Vec::new();
-    for (position, &count) in counts.iter().enumerate().filter(|_| protocol.parameters.conditions > 0) {
-        for sign in [1, -1] {
-            rows.push(at_most(protocol, &only(&protocol.architecture, position, sign), sign * count as i128));
+    if protocol.parameters.conditions > 0 {
+        for (position, &count) in counts.iter().enumerate() {
+            for sign in [1, -1] {
+                let factors = only(&protocol.architecture, position, sign);
+                rows.push(at_most(protocol, &factors, sign * count as i128));
+            }
         }
     }
     !contradicts_assumptions(protocol, &rows)

@@ -53,7 +53,10 @@ impl Starts {
             self.note(encoded.net, encoded.has_initial_state(), pinned);
         }
 
-        let Some((instance, system)) = encoded.system().filter(|_| !self.has_start(protocol)) else { return };
+        let Some((instance, system)) = encoded.system() else { return };
+        if self.has_start(protocol) {
+            return;
+        }
         let mut state = system
             .starts()
             .first()
@@ -104,7 +107,7 @@ impl Starts {
             let budget = &budget.with_work(TOTAL_WORK);
             if let Ok(net) = try_unfold(system, &tree, MAX_TRANSITIONS, budget) {
                 // If this is inconclusive, another instance may be easier.
-                _ = self.probe(subject, &net, budget);
+                let _ = self.probe(subject, &net, budget);
             }
         }
 

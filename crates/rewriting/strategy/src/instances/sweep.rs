@@ -307,9 +307,11 @@ impl Sweep<'_> {
         for query in queries {
             if let Some(Unsearched { why, size }) = query.inconclusive.take() {
                 // More states would not remove a doubt about the bounds.
-                let later =
-                    query.gap.take().filter(|_| self.is_selected || !self.subject.protocol.has_value_sorts());
-                query.gap = Some(Unsearched { why: later.map_or(why, |later| later.why), size });
+                let why = match query.gap.take() {
+                    Some(later) if self.is_selected || !self.subject.protocol.has_value_sorts() => later.why,
+                    _ => why,
+                };
+                query.gap = Some(Unsearched { why, size });
             }
         }
         Ok(totals)

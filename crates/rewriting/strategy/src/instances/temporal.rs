@@ -370,7 +370,10 @@ pub(crate) fn unfair_cycle(
 ) -> Option<String> {
     // No fairness is owed to a step with a fault.
     let units = |step: &Step| {
-        step.target.iter().flat_map(|_| assumption.units(instance, &step.label(instance))).collect_vec()
+        if step.target.is_err() {
+            return Vec::new();
+        }
+        Vec::from_iter(assumption.units(instance, &step.label(instance)))
     };
     let units_of = |step| units(step).into_iter().map(|(unit, _)| unit);
     let by_state: Vec<FxHashSet<_>> =

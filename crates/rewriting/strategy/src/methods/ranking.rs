@@ -226,12 +226,16 @@ impl<'s> Search<'s> {
                 }
                 Err(NoRanking::Bug(bug)) => return Err(bug.into()),
                 Err(NoRanking::Gap(Gap::Stopped(stop))) => {
-                    if let Some(gap) = prover.closest().filter(|_| is_explained) {
+                    if let Some(gap) = prover.closest()
+                        && is_explained
+                    {
                         task.note(Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.clone().into()));
                     }
                     return Err(stop.into());
                 }
-                Err(NoRanking::Gap(_)) if self.levels.len() > 1 => _ = self.levels.pop_front(),
+                Err(NoRanking::Gap(_)) if self.levels.len() > 1 => {
+                    self.levels.pop_front();
+                }
                 Err(NoRanking::Gap(_)) if let Division::CasesNext = self.division => {
                     let position = self.rankings.len();
                     self.division = Division::Last;

@@ -116,7 +116,9 @@ impl<'p, 's> Search<'p, 's> {
             early.extend([Approach::Brief, Approach::Dropping]);
         }
         let mut weaker = below(problem.subject.fairness, &problem.subject.protocol.fairness);
-        weaker.retain(|_| !goal.is_possibility());
+        if goal.is_possibility() {
+            weaker.clear();
+        }
         Ok(Search {
             problem,
             text: property.text().to_owned(),
@@ -135,7 +137,7 @@ impl<'p, 's> Search<'p, 's> {
                 {
                     Status::Proved(proof) => return Ok(Outcome::Proved(proof)),
                     Status::Violated(found) => {
-                        _ = task.refuted_levels.insert(strongest(&level), found.net.tree().clone())
+                        task.refuted_levels.insert(strongest(&level), found.net.tree().clone());
                     }
                     Status::Unknown(_) => budget.check()?,
                 }

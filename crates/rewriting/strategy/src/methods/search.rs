@@ -50,7 +50,11 @@ fn resume(
         }
 
         let Some(query) = queries.next() else { unreachable!("each open task has a query") };
-        let proof = totals.as_ref().filter(|_| query.is_open()).map(|totals| Exhaustive::new(&query, totals));
+        let proof = if query.is_open() {
+            totals.as_ref().map(|totals| Exhaustive::new(&query, totals))
+        } else {
+            None
+        };
         let attempt = record(task, query, first..=last, turn);
         attempts.push(match proof {
             None => attempt,

@@ -64,7 +64,9 @@ impl<'s> TheoryView<'s> {
                     claims.push(Claim { property, name: &subject.properties[id.index()].name });
                 }
                 Ok(_) => {}
-                Err(reason) => _ = positions.insert(id, Err(reason.into())),
+                Err(reason) => {
+                    positions.insert(id, Err(reason.into()));
+                }
             }
         }
 

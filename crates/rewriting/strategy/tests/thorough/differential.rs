@@ -118,7 +118,9 @@ impl Pair<'_> {
         // For each violation, the distance of each state that has it.
         let mut distances = vec![Vec::new(); 1 + self.errors.len()];
         let mut visited = 0;
-        while let Some((state, distance)) = queue.get(visited).cloned().filter(|_| visited < MAX_STATES) {
+        while visited < MAX_STATES
+            && let Some((state, distance)) = queue.get(visited).cloned()
+        {
             if self.is_too_wide(&state) {
                 break;
             }

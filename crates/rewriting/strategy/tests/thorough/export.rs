@@ -87,7 +87,9 @@ impl<'a> Subject<'a> {
         let mut visited = 0;
         let initial: HashSet<_> = evolution.initial().into_iter().map(|it| visit(it, &mut queue)).collect();
         assert_eq!(initial, system.initial().into_iter().collect(), "{name}");
-        while let Some((packed, state)) = queue.get(visited).cloned().filter(|_| visited < limit) {
+        while visited < limit
+            && let Some((packed, state)) = queue.get(visited).cloned()
+        {
             let steps = evolution.successors(&state).into_iter();
             let found: HashSet<_> =
                 steps.map(|(id, next)| (triples.commands[id], visit(next, &mut queue))).collect();

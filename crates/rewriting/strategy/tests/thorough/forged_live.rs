@@ -139,8 +139,11 @@ fn configurations_cannot_be_strengthened() {
     for (name, forge) in FORGERIES {
         let is_caught = offers.iter().any(|(offer, _)| {
             offer.proof.configurations.iter().take(20).any(|other| {
-                let forged =
-                    offer.with(|it| it.proof.configurations.iter_mut().for_each(|own| _ = forge(own, other)));
+                let forged = offer.with(|it| {
+                    for own in &mut it.proof.configurations {
+                        forge(own, other);
+                    }
+                });
                 forged.check().is_err_and(|reason| reason.to_string().contains("does not fit rule"))
             })
         });

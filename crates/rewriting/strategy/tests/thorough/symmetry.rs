@@ -55,7 +55,13 @@ fn permuted(interpreter: &Interpreter<'_>, state: &State, permutation: &Permutat
     let instance = interpreter.instance;
     let mut result = state.clone();
     let image = |ty: &Type, value: i64| {
-        ty.component().and_then(|_| component(value)).map_or(value, |own| reference(permutation[own]))
+        if ty.component().is_some()
+            && let Some(own) = component(value)
+        {
+            reference(permutation[own])
+        } else {
+            value
+        }
     };
     for (id, slot) in instance.slots.enumerate() {
         let variable = &instance.protocol.variables[slot.variable];

@@ -140,8 +140,11 @@ fn corresponding_term(slice: &System, tree: &RewritingTree, whole: &System) -> S
     let reachable =
         |system: &System| system.predicates.iter().filter(|predicate| predicate.is_reachable).count();
     let outer = &whole.predicates[whole.root];
-    let inner =
-        whole.rules[outer.rules[0]].predicate_atoms().next().filter(|_| reachable(whole) > reachable(slice));
+    let inner = if reachable(whole) > reachable(slice) {
+        whole.rules[outer.rules[0]].predicate_atoms().next()
+    } else {
+        None
+    };
 
     let mut open = vec![(0, inner.map_or(whole.root, |atom| atom.predicate))];
     while let Some((position, predicate)) = open.pop() {

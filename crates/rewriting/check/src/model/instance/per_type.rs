@@ -121,9 +121,11 @@ impl Tabulator<'_> {
             return false;
         };
         let merged = match table.get(&key) {
-            Some(known) => {
-                known.iter().zip(&common).map(|(known, size)| size.filter(|_| known == size)).collect()
-            }
+            Some(known) => known
+                .iter()
+                .zip(&common)
+                .map(|(known, size)| if known == size { *size } else { None })
+                .collect(),
             None => common,
         };
         table.insert(key, merged.clone()) != Some(merged)

@@ -192,9 +192,9 @@ impl Selected {
         match self {
             Selected::One(instance) | Selected::Alike(instance) => Ok(Cow::Borrowed(instance)),
             Selected::Bounded(bounded) => {
-                let tree = match smallest_tree(system).filter(|_| bounded.system.types.is_empty()) {
-                    Some(tree) => system.strip_bounds(&tree).into_owned(),
-                    None => bounded.instances.one(&bounded.system, budget)?.tree.clone(),
+                let tree = match smallest_tree(system) {
+                    Some(tree) if bounded.system.types.is_empty() => system.strip_bounds(&tree).into_owned(),
+                    _ => bounded.instances.one(&bounded.system, budget)?.tree.clone(),
                 };
                 SelectedInstance::unfold(system, system.with_bounds(tree, &bounded.bounds), budget)
                     .map(Cow::Owned)

@@ -117,8 +117,8 @@ pub(in crate::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
         let named = transition
             .interaction
             .and_then(|id| system.rules[transition.rule].interactions[id].link.as_ref());
-        match named.filter(|_| protocol.is_none()) {
-            Some(named) => {
+        match named {
+            Some(named) if protocol.is_none() => {
                 let name = named.name.as_str();
                 let last = transition.moves[named.last].component;
                 let known = link.relations.iter().position(|other| (other.name, other.last) == (name, last));
@@ -129,7 +129,7 @@ pub(in crate::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
                 link.relations[index].is_enabled |= is_enabled;
                 link.relations[index].descriptions.extend(description);
             }
-            None => {
+            _ => {
                 link.has_unnamed = true;
                 link.is_unnamed_enabled |= is_enabled;
             }
@@ -230,7 +230,8 @@ impl<'a> Diagram<'a> {
         let boxes = members.into_iter().map(|members| {
             let component = ComponentId::new(members[0]);
             let omitted = members.into_iter().map(ComponentId::new).filter(|&id| group_of(id).is_some());
-            let rows = Rows::new(valuation.filter(|_| group_of(component).is_none()), Some(component), view);
+            let shown = if group_of(component).is_none() { valuation } else { None };
+            let rows = Rows::new(shown, Some(component), view);
             ComponentBox { component, omitted: omitted.collect(), shared_labels: Vec::new(), rows }
         });
         let shared = Rows::new(valuation, None, view);

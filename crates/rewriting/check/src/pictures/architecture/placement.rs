@@ -107,17 +107,19 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
     let hubs = layout::two_hubs(boxes);
     let level = boxes.max_size().y + room.max(34.0 * tallest as f64 + 10.0);
     let is_ring = circle.as_ref().is_some_and(|circle| circle.is_ring);
-    let top_down = |level| hierarchy(diagram, boxes, point(room * 0.7, level)).filter(|_| !is_ring);
+    let top_down = |level| if is_ring { None } else { hierarchy(diagram, boxes, point(room * 0.7, level)) };
+    let by_type = if hubs.is_none() { rows_by_type(diagram, boxes, room) } else { None };
+    let has_variables = diagram.scene.valuation.is_some();
     // Each layout has a weight for its clutter. The hierarchy shows the structure best, so its clutter counts
     // less.
     let candidates = [
         (top_down(level), 0.1),
         // Boxes with variables are tall, so the wires to distant children must be steeper to pass their siblings.
-        (diagram.scene.valuation.and_then(|_| top_down(level * 2.0)), 0.1),
-        (diagram.scene.valuation.and_then(|_| top_down(level * 3.0)), 0.1),
+        (if has_variables { top_down(level * 2.0) } else { None }, 0.1),
+        (if has_variables { top_down(level * 3.0) } else { None }, 0.1),
         (hubs.and_then(|hubs| layout::between_hubs(boxes, hubs, room * 0.7 + extra)), 1.0),
         (circle.map(|circle| circle.positions), 1.0),
-        (rows_by_type(diagram, boxes, room).filter(|_| hubs.is_none()), 1.0),
+        (by_type, 1.0),
         (Some(layout::spread(boxes, free, room * 0.5)), 1.0),
     ];
     let mut least = f64::INFINITY;
@@ -154,7 +156,7 @@ fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Poi
         let parent = ancestors
             .find_map(|node| neighbors.iter().find(|&&other| other < index && tree_node(other) == node));
         let only_earlier = neighbors.iter().filter(|&&other| other < index).exactly_one().ok();
-        let parent = parent.or(only_earlier.filter(|_| diagram.scene.valuation.is_some()));
+        let parent = if diagram.scene.valuation.is_some() { parent.or(only_earlier) } else { parent };
         nodes[index + 1].width = boxes.sizes[index].x;
         nodes[parent.map_or(0, |parent| parent + 1)].children.push(index + 1);
     }

@@ -55,7 +55,7 @@ impl Arrows {
             .map(|(id, component)| (&component.name, diagram.box_of[id.index()]))
             .filter(|(_, position)| diagram.boxes[*position].omitted.is_empty())
             .collect();
-        let shared = Some(diagram.boxes.len()).filter(|_| !diagram.shared.slots.is_empty());
+        let shared = (!diagram.shared.slots.is_empty()).then_some(diagram.boxes.len());
 
         let mut arrows = Arrows::default();
         for wait in &diagram.view.waits {
@@ -89,14 +89,16 @@ impl Arrows {
         canvas.begin_keyed("waits", if is_animated { key::WAITS } else { "" }, "");
 
         let mut curves = Vec::new();
-        for (&ends, arrow) in self.between.iter().filter(|_| self.has_arrow()) {
-            let curve = route(ends, areas, &labels);
-            labels.avoid_line(curve);
-            curves.push((curve, arrow));
+        if self.has_arrow() {
+            for (&ends, arrow) in &self.between {
+                let curve = route(ends, areas, &labels);
+                labels.avoid_line(curve);
+                curves.push((curve, arrow));
 
-            canvas.begin("wait", &arrow.tooltip.join("\n"));
-            canvas.arrow(curve, WIDTH, MARK);
-            canvas.end();
+                canvas.begin("wait", &arrow.tooltip.join("\n"));
+                canvas.arrow(curve, WIDTH, MARK);
+                canvas.end();
+            }
         }
 
         let center = centroid(areas.iter().map(|area| area.center));

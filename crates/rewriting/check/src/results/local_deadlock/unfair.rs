@@ -238,7 +238,7 @@ fn may_be(
     let value = |expression: &Expr| match &expression.kind {
         ExprKind::Constant(value) => Some(*value),
         ExprKind::Read(place) if protocol.is_state(place.variable) => {
-            state.filter(|_| watched.is_own(protocol, place, watched.component.id))
+            if watched.is_own(protocol, place, watched.component.id) { state } else { None }
         }
         _ => None,
     };

@@ -182,7 +182,10 @@ struct Counts {
 /// Compares the expansions of a protocol with the interpreter, in these instances.
 fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
     let expected = instances.iter().filter_map(|net| Some((net, interpret(protocol, net)?))).collect_vec();
-    for (position, goal) in goals(protocol).into_iter().enumerate().filter(|_| !expected.is_empty()) {
+    if expected.is_empty() {
+        return;
+    }
+    for (position, goal) in goals(protocol).into_iter().enumerate() {
         for variables in [Variables::All, Variables::Cone, Variables::Control] {
             let Ok(expansion) = expansion(protocol, goal, variables) else {
                 counts.without_expansion += usize::from(variables != Variables::Control);
@@ -321,11 +324,13 @@ fn expansions_of_the_cases_have_the_expected_states_and_verdicts() {
                 errors: sum.errors + it.errors,
             })
         };
-        for &(size, states) in states.iter().filter(|_| !has_sorts(&protocol)) {
-            assert!(
-                whole.as_ref().map_or(true, |whole| total(whole, size).states as u64 == states),
-                "{name}, size {size}"
-            );
+        if !has_sorts(&protocol) {
+            for &(size, states) in &states {
+                assert!(
+                    whole.as_ref().map_or(true, |whole| total(whole, size).states as u64 == states),
+                    "{name}, size {size}"
+                );
+            }
         }
 
         // The expected verdict of `deadlock` is about the states that are not final.

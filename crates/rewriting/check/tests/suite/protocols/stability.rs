@@ -60,11 +60,16 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
             kept.retain(|name| survives_clock(&text, name) && expected[*name] == Verdict::Violated);
         }
 
-        let edited = edit.apply(&text).filter(|_| !kept.is_empty());
-        variants.extend(edited.map(|edited| (format!("{edit:?}"), verdicts(&edited, &kept))));
+        if let Some(edited) = edit.apply(&text)
+            && !kept.is_empty()
+        {
+            variants.push((format!("{edit:?}"), verdicts(&edited, &kept)));
+        }
     }
-    for name in decided.iter().filter(|_| decided.len() > 1) {
-        variants.push((format!("-p {name}"), verdicts(&text, &[name])));
+    if decided.len() > 1 {
+        for name in &decided {
+            variants.push((format!("-p {name}"), verdicts(&text, &[name])));
+        }
     }
 
     let mut lost = Vec::new();

@@ -390,7 +390,9 @@ impl<'a> Waiting<'a> {
         // A quantified interaction keeps no variable in the interface: its summary includes the named
         // participants.
         let interactions = interactions.map(|interaction| {
-            distinct(interaction.participants.iter().filter(|_| !interaction.is_quantified()).map(|p| p.1))
+            let participants: &[_] =
+                if interaction.is_quantified() { &[] } else { &interaction.participants };
+            distinct(participants.iter().map(|p| p.1))
         });
         let patterns = rule.patterns.iter();
         let patterns = patterns.map(|pattern| distinct(pattern.conditions.iter().map(|part| part.0)));

@@ -161,7 +161,7 @@ fn steps_of(system: &System, productions: &[Production]) -> Vec<[Option<Step>; 2
     let mut steps = steps(system, productions[0].rule, &order.collect::<Vec<_>>()).into_iter();
     productions
         .iter()
-        .map(|production| production.sites.map(|site| site.and_then(|_| steps.next())))
+        .map(|production| production.sites.map(|site| if site.is_some() { steps.next() } else { None }))
         .collect()
 }
 

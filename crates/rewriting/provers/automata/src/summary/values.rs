@@ -44,8 +44,10 @@ impl Measure {
 
     /// Returns the value of the union of two disjoint groups, or `None` if it cannot be part of a witness.
     pub(crate) fn sum(self, one: Value, other: Value) -> Option<Value> {
-        let sum = self.value(one.picked | other.picked, one.pre + other.pre, one.post + other.post);
-        sum.filter(|_| one.picked & other.picked == 0)
+        if one.picked & other.picked != 0 {
+            return None;
+        }
+        self.value(one.picked | other.picked, one.pre + other.pre, one.post + other.post)
     }
 
     fn value(self, picked: u16, pre: i16, post: i16) -> Option<Value> {

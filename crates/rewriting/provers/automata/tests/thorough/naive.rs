@@ -66,7 +66,12 @@ fn some_kinds(random: &mut Random) -> Vec<InvariantKind> {
         return PAPER.to_vec();
     }
     let all = InvariantKind::all_up_to(2);
-    let mut kinds: Vec<_> = all.iter().copied().filter(|_| random.chance(30)).collect();
+    let mut kinds = Vec::new();
+    for &kind in &all {
+        if random.chance(30) {
+            kinds.push(kind);
+        }
+    }
     if kinds.is_empty() {
         kinds.push(*random.pick(&all));
     }

@@ -85,12 +85,14 @@ pub(super) fn for_error(search: &Search<'_>, error: &Formula, is_deadlock: bool)
     let mut all = Vec::new();
     let mut sets = hinted_sets(search);
     sets.extend(witnesses(theory, error));
-    for step in theory.steps.iter().filter(|_| is_deadlock) {
-        for Contenders { name, set, blockers } in contenders(theory, step) {
-            let spelled =
-                blockers.iter().filter_map(|blocker| blocking(theory, step, name, set.sort, blocker));
-            all.extend(spelled.map(|order| set.ordered_by(order)));
-            sets.push(set);
+    if is_deadlock {
+        for step in &theory.steps {
+            for Contenders { name, set, blockers } in contenders(theory, step) {
+                let spelled =
+                    blockers.iter().filter_map(|blocker| blocking(theory, step, name, set.sort, blocker));
+                all.extend(spelled.map(|order| set.ordered_by(order)));
+                sets.push(set);
+            }
         }
     }
     sets.extend(by_variable(theory));
@@ -353,7 +355,10 @@ fn by_relation(field: FieldId) -> [Formula; 2] {
 /// Returns the descending and the ascending order by a variable of `sort`, if its values are ordered. `none` is the least.
 fn by_value(theory: &Theory, sort: SortId, field: FieldId) -> Option<[Formula; 2]> {
     let declared = &theory.fields[field];
-    let values = declared.range.sort().filter(|_| declared.arguments == [Some(sort)])?;
+    if declared.arguments != [Some(sort)] {
+        return None;
+    }
+    let values = declared.range.sort()?;
     let [first, second] = PAIR.map(|component| Atom::new(field, [component]));
     let [low, high] = [2, 3].map(Name::Witness);
 

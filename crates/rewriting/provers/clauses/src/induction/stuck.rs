@@ -65,9 +65,12 @@ pub(super) fn ranked_splits(search: &Search<'_>, empty: &[Least]) -> Vec<Least> 
         let is_stuck = Formula::all([context.clone(), can_move(search, sort).negated()]);
 
         let mut tallies = vec![Tally::default(); sets.len() * orders.len()];
-        for instance in instances.iter().take(MAX_INSTANCES).filter(|_| !orders.is_empty()) {
-            let table = Table { search, instance, components: bits(instance.members[sort].into()).collect() };
-            table.count(&sets, &orders, &is_stuck, &mut tallies);
+        if !orders.is_empty() {
+            for instance in instances.iter().take(MAX_INSTANCES) {
+                let table =
+                    Table { search, instance, components: bits(instance.members[sort].into()).collect() };
+                table.count(&sets, &orders, &is_stuck, &mut tallies);
+            }
         }
 
         for ((set, order), tally) in sets.into_iter().cartesian_product(orders).zip_eq(tallies) {

@@ -26,7 +26,9 @@ impl Printer<'_> {
         let mut tests = Vec::new();
         let mut rest = Cube { sorts: cube.sorts.clone(), literals: Vec::new() };
         for (atom, values) in &cube.literals {
-            if let Some(text) = stored(atom).filter(|_| self.excludes_placeholder(atom, values)) {
+            if let Some(text) = stored(atom)
+                && self.excludes_placeholder(atom, values)
+            {
                 tests.extend(text.tests);
                 if needed.contains(&text.place) && values.bits() == TRUE {
                     tests.push(text.place);

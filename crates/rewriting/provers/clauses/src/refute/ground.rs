@@ -104,9 +104,11 @@ impl<'a> Ground<'a> {
             (Range::Reference { is_optional: true, .. }, _) => vec![self.sat.fresh(true)],
             _ => vec![self.sat.constant(false)],
         };
-        for [left, right] in key.arguments().array_combinations().filter(|_| field.is_irreflexive()) {
-            let equal = self.equal(left, right);
-            self.sat.add([!literals[1], !equal]);
+        if field.is_irreflexive() {
+            for [left, right] in key.arguments().array_combinations() {
+                let equal = self.equal(left, right);
+                self.sat.add([!literals[1], !equal]);
+            }
         }
         (0..).map(Value::Bit).zip(literals).collect()
     }

@@ -281,8 +281,8 @@ impl Sampled {
             });
             for place in whole.places(theory, field) {
                 let mut arguments = place.arguments();
-                let owner =
-                    translation.protocol.variables[source.variable].owner.and_then(|_| arguments.next());
+                let has_owner = translation.protocol.variables[source.variable].owner.is_some();
+                let owner = if has_owner { arguments.next() } else { None };
                 let indices = source
                     .indices
                     .iter()
@@ -519,7 +519,9 @@ impl Sampled {
                         .then_some(feature),
                 );
             }
-            if let Some(sort) = slot.sort.filter(|_| (1..=MAX_ELEMENTS).contains(&position)) {
+            if (1..=MAX_ELEMENTS).contains(&position)
+                && let Some(sort) = slot.sort
+            {
                 self.members[sort] |= 1 << value;
             }
         }

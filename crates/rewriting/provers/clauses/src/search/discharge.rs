@@ -175,7 +175,7 @@ impl Search<'_> {
         let mut is_first = true;
 
         loop {
-            let splits = self.splits.iter().filter(|_| context.has_splits);
+            let splits: &[_] = if context.has_splits { &self.splits } else { &[] };
             let cover = self.cover(&region.cube, self.live.iter().chain(splits));
             let escape = match cover.solve(&self.theory, &self.effort, &region.cube)? {
                 Ok(last) => return Ok(Some([used, last].concat())),
@@ -192,12 +192,14 @@ impl Search<'_> {
             let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
             let mut covered = None;
             let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
-            for literal in witnesses.filter(|_| depth > 0) {
-                covered = self
-                    .split(Context { may_guess: false, depth, ..context }, &region, literal)?
-                    .map(|used| (literal, used));
-                if covered.is_some() {
-                    break;
+            if depth > 0 {
+                for literal in witnesses {
+                    covered = self
+                        .split(Context { may_guess: false, depth, ..context }, &region, literal)?
+                        .map(|used| (literal, used));
+                    if covered.is_some() {
+                        break;
+                    }
                 }
             }
 
@@ -300,7 +302,9 @@ impl Search<'_> {
             };
             used.extend(needed);
         }
-        if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
+        if let Some(cube) = region.cube.with(&self.theory, literal)
+            && context.has_splits
+        {
             let id = self.add(Role::Split(Cases::Values(literal.place.atom()), used), cube);
             self.splits.push(id);
             return Ok(Some(vec![id]));
@@ -328,14 +332,16 @@ impl Search<'_> {
         // Some other component blocks the step, or the sample is abstract. A split may name a component that
         // contradicts the bad cube.
         let mut best = None;
-        for &place in forced.iter().filter(|_| context.depth > 0) {
-            let literal = Literal { place, mask: TRUE };
-            let cases =
-                self.cases(region, literal)?.into_iter().map(|case| case.cube.without(&self.theory, 0));
-            let sampled = cases
-                .filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort))
-                .count();
-            best = best.filter(|(least, _)| *least <= sampled).or(Some((sampled, literal)));
+        if context.depth > 0 {
+            for &place in forced {
+                let literal = Literal { place, mask: TRUE };
+                let cases =
+                    self.cases(region, literal)?.into_iter().map(|case| case.cube.without(&self.theory, 0));
+                let sampled = cases
+                    .filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort))
+                    .count();
+                best = best.filter(|(least, _)| *least <= sampled).or(Some((sampled, literal)));
+            }
         }
         best.map(|(_, literal)| Some(literal)).ok_or_else(|| self.add_abstract_sample(context, &hit, &leaf))
     }

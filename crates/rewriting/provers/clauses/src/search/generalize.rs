@@ -123,13 +123,11 @@ impl<'s> Search<'s> {
             let may_hold = |literal: &&mut Literal| {
                 literal.targets().contains(&value) && literal.mask & target(value) != 0
             };
-            let is_held = cube.holds(value);
-            cube.literals
-                .iter_mut()
-                .filter(|_| !is_held)
-                .find(may_hold)
-                .into_iter()
-                .for_each(|literal| literal.mask = target(value));
+            if !cube.holds(value)
+                && let Some(literal) = cube.literals.iter_mut().find(may_hold)
+            {
+                literal.mask = target(value);
+            }
         }
 
         let elements = cube.essential(theory, 0);

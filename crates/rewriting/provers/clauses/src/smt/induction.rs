@@ -78,7 +78,8 @@ impl Writer<'_> {
                     weigh(self.formula(&Formula::same(*member, WEIGHED, true)), 1_i64);
                 }
                 Subject::Threshold(atom, time) => {
-                    let writer = Writer { after: self.after.filter(|_| *time == Time::After), ..*self };
+                    let after = if *time == Time::After { self.after } else { None };
+                    let writer = Writer { after, ..*self };
                     constants.extend(
                         atom.arguments.iter().copied().zip(self.theory.fields[atom.field].arguments.clone()),
                     );

@@ -40,7 +40,7 @@ fn value(term: &Expr, instance: &Instance<'_>, names: &[i64], state: &State) -> 
         ExprKind::Constant(value) => *value,
         ExprKind::Read(place) => {
             let mut operands = place.operands().map(|operand| value(operand, instance, names, state));
-            let owner = place.owner.as_ref().and_then(|_| component(operands.next()?));
+            let owner = if place.owner.is_some() { operands.next().and_then(component) } else { None };
             let slot = instance.slot(place.variable, owner, &operands.collect_vec());
             state[slot.expect("the operands are in their types")]
         }

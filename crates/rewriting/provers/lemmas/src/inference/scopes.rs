@@ -107,7 +107,7 @@ impl<'a> Vocabulary<'a> {
                 }
                 ExprKind::Sum(..) => vocabulary.sums.push(part),
                 ExprKind::Constant(value) if is_number(protocol, &part.ty) => {
-                    _ = vocabulary.constants.insert(*value)
+                    vocabulary.constants.insert(*value);
                 }
                 _ => {}
             });

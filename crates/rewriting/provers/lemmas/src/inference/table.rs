@@ -187,8 +187,10 @@ impl Table {
     /// Records the rows before and after a step.
     pub(super) fn add_step(&mut self, before: &[Row], after: &[Row]) {
         self.rows.extend(before.iter().chain(after).cloned());
-        for (old, new) in before.iter().zip(after).filter(|_| self.has_laws) {
-            self.changes.insert(new.iter().zip(old).map(|(new, old)| new - old).collect());
+        if self.has_laws {
+            for (old, new) in before.iter().zip(after) {
+                self.changes.insert(new.iter().zip(old).map(|(new, old)| new - old).collect());
+            }
         }
     }
 

@@ -54,8 +54,10 @@ pub fn summary(monitor: &Monitor, gap: &Gap) -> String {
 
     let protocol = &monitor.protocol;
     let mut waiters = Vec::new();
-    for (number, waiter) in monitor.waiters().iter().enumerate().filter(|_| !monitor.is_termination) {
-        waiters.push(format!("{} in {}", name(protocol, number), protocol.type_name(&waiter.ty)));
+    if !monitor.is_termination {
+        for (number, waiter) in monitor.waiters().iter().enumerate() {
+            waiters.push(format!("{} in {}", name(protocol, number), protocol.type_name(&waiter.ty)));
+        }
     }
     match waiters.len() {
         0 => text,

@@ -217,7 +217,9 @@ impl Export<'_> {
     pub(super) fn variables_in(&self, term: &Term) -> BTreeSet<VariableId> {
         let mut variables = BTreeSet::new();
         term.visit(&mut |part| match self.meaning(part) {
-            Some(Meaning::Variable(variable)) => _ = variables.insert(*variable),
+            Some(Meaning::Variable(variable)) => {
+                variables.insert(*variable);
+            }
             Some(Meaning::Sum(sum)) => variables.extend(self.variables_in(&sum.body)),
             _ => {}
         });

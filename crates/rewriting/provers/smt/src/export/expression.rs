@@ -290,7 +290,8 @@ impl Export<'_> {
         if summand == integer(0) {
             return summand;
         } else if let ([], [name]) = (&used[..], names)
-            && let Some(ty) = name.ty.component().filter(|_| self.protocol.is_actor(&name.ty))
+            && let Some(ty) = name.ty.component()
+            && self.protocol.is_actor(&name.ty)
         {
             return arithmetic(summand, Arithmetic::Multiply, self.symbol(Meaning::Size(ty), Vec::new()));
         }

@@ -192,8 +192,11 @@ impl Export<'_> {
             let is_positional = names.iter().all(|name| self.protocol.natural(&name.ty).is_some());
             let mut lengths =
                 self.variables_in(body).into_iter().filter_map(|cell| self.protocol.length_of(cell));
-            let sequence =
-                lengths.next().filter(|_| is_positional).map(|length| (length, value.operands.clone()));
+            let sequence = if is_positional {
+                lengths.next().map(|length| (length, value.operands.clone()))
+            } else {
+                None
+            };
             let is_assumed = matches!(value.head, Head::Symbol(symbol) if assumed.contains(&symbol));
             family.totals.push(Total { value, summand, is_count: *is_count, signs, sequence, is_assumed });
             family.totals.truncate(MAX_SUMS);
@@ -229,7 +232,9 @@ impl Export<'_> {
             }
         }
         // Any other component shows as well that the type is not empty.
-        reads.extend(example.filter(|_| constants.is_empty()));
+        if constants.is_empty() {
+            reads.extend(example);
+        }
         [constants, reads].concat()
     }
 
@@ -269,7 +274,10 @@ impl Export<'_> {
     /// Returns the sum of 1, if a family ranges over one component type.
     fn size_of(&mut self, family: &Family) -> Option<Total> {
         let [name] = &family.names[..] else { return None };
-        let ty = name.ty.component().filter(|_| self.protocol.is_actor(&name.ty))?;
+        let ty = name.ty.component()?;
+        if !self.protocol.is_actor(&name.ty) {
+            return None;
+        }
         Some(Total {
             value: self.symbol(Meaning::Size(ty), Vec::new()),
             summand: integer(1),

@@ -127,7 +127,8 @@ impl Encoder<'_> {
                 let state = State { rule, variable };
                 let Some(from) = self.parameter(state) else { continue };
                 for transition in self.paths.transitions(state) {
-                    let turn = self.below(transition.to).filter(|_| transition.direction == Direction::Up);
+                    let turn =
+                        if transition.direction == Direction::Up { self.below(transition.to) } else { None };
                     for to in self.parameter(transition.to).into_iter().chain(turn.map(|(_, below)| below)) {
                         edges.extend([(from, to), (to, from)]);
                     }

@@ -33,7 +33,9 @@ impl Scope {
     /// The positions of the variables that a part depends on.
     pub(super) fn positions_of(&self, is_free: impl Fn(Variable) -> bool) -> Positions {
         let positions = self.positions.iter().enumerate();
-        positions.map(|(number, j)| j.filter(|_| Variable::new(number).is_some_and(&is_free))).collect()
+        positions
+            .map(|(number, &j)| if Variable::new(number).is_some_and(&is_free) { j } else { None })
+            .collect()
     }
 
     /// Counts a version of a part against the limit.

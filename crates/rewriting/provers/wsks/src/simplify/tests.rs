@@ -106,7 +106,12 @@ impl Pool {
             valuation.nodes.insert(x, path.clone());
         }
         for &x in &self.sets {
-            let inside: BTreeSet<_> = domain.paths().iter().filter(|_| rng.one_in(2)).cloned().collect();
+            let mut inside = BTreeSet::new();
+            for path in domain.paths() {
+                if rng.one_in(2) {
+                    inside.insert(path.clone());
+                }
+            }
             valuation.sets.insert(x, inside);
         }
         valuation

@@ -130,7 +130,12 @@ fn random_formulas_agree_with_the_definition() {
             valuation.nodes.insert(x, path.clone());
         }
         for x in sets {
-            let inside = domain.paths().iter().filter(|_| rng.one_in(2)).cloned().collect();
+            let mut inside = BTreeSet::new();
+            for path in domain.paths() {
+                if rng.one_in(2) {
+                    inside.insert(path.clone());
+                }
+            }
             valuation.sets.insert(x, inside);
         }
         let expected = naive(&store, formula, &domain, &valuation);

@@ -203,7 +203,9 @@ fn chosen_values(interpreter: &Interpreter<'_>, step: &Step, target: &State) -> 
     for (parameter, &value) in
         interpreter.instance.protocol.actions[action].parameters.iter().zip_eq(&step.arguments)
     {
-        if let Some(sort) = parameter.ty.sort().filter(|_| value != NONE) {
+        if let Some(sort) = parameter.ty.sort()
+            && value != NONE
+        {
             known[sort].push(value);
         }
     }

@@ -86,10 +86,9 @@ impl Assuming {
         failure: &Unresolved,
         budget: &Budget,
     ) -> bool {
-        let Some(found) =
-            failure.potential_counterexample.as_ref().filter(|_| failure.is_beyond_invariants())
-        else {
-            return false;
+        let found = match failure.potential_counterexample.as_ref() {
+            Some(found) if failure.is_beyond_invariants() => found,
+            _ => return false,
         };
 
         // The search cannot be resumed, so the end of the turn must not lose its result.

@@ -162,7 +162,9 @@ impl Rule<'_> {
                 side(id, is_trap).any(|own| set.contains(&own))
                     && side(id, !is_trap).all(|own| !set.contains(&own))
             }) {
-                side(id, is_trap).for_each(|own| _ = set.remove(&own));
+                for own in side(id, is_trap) {
+                    set.remove(&own);
+                }
             }
             set.is_empty()
         })

@@ -102,7 +102,12 @@ pub fn with_failures(seed: u64) -> String {
         let owner = action.arrow.as_ref().map(|arrow| format!("{}.", system.types[arrow.owner].name));
         steps.push(format!("{}{}", owner.unwrap_or_default(), action.name));
     }
-    let mut unfair = steps.into_iter().unique().filter(|_| random.below(7) == 0).collect_vec();
+    let mut unfair = Vec::new();
+    for step in steps.into_iter().unique() {
+        if random.below(7) == 0 {
+            unfair.push(step);
+        }
+    }
 
     let actors = system.types.enumerate().filter(|(_, ty)| ![RESOURCE, CONSTANT].contains(&ty.name.as_str()));
     let (id, ty) = pick(random, &actors.collect_vec());

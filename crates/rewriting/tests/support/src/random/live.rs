@@ -141,7 +141,9 @@ fn fairness(system: &System, random: &mut Random) -> Fairness {
         };
         for subject in component.transitions.enumerate().map(subject).unique().collect_vec() {
             match declared(&[Unfair, Weak, Weak, Strong, Strong], matches!(subject, Subject::Port(..))) {
-                (own, 0..25) => _ = fairness.named.insert(subject, own),
+                (own, 0..25) => {
+                    fairness.named.insert(subject, own);
+                }
                 (_, 25..60) => united.push(subject),
                 _ => {}
             }

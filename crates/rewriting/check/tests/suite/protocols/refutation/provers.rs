@@ -273,7 +273,12 @@ pub(super) fn live_expansions(case: &Case) -> Findings {
     let mut findings = Findings::new();
     for (name, goal) in states.chain(responses) {
         let mut omitted = LiveExpansion::omissible(&protocol, goal, &budget).unwrap();
-        omitted.retain(|_| case.seed % 2 == 1 && random.chance(if goal.is_possibility() { 20 } else { 80 }));
+        if case.seed % 2 == 1 {
+            let percent = if goal.is_possibility() { 20 } else { 80 };
+            omitted.retain(|_| random.chance(percent));
+        } else {
+            omitted.clear();
+        }
         let Ok(expansion) = LiveExpansion::omitting(&protocol, goal, &omitted, &budget.with_work(20)) else {
             continue;
         };

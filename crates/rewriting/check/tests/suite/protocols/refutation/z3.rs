@@ -76,7 +76,8 @@ pub(super) fn prove(case: &Case) -> Findings {
         let finding = match outcome {
             Outcome::Proved(_) if property.name == "deadlock" => Finding::Proved(vec!["free of deadlock"]),
             Outcome::Proved(_) => {
-                Finding::Proved(Vec::from_iter(label.take().filter(|_| property.ideal.is_some())))
+                let label = label.take();
+                Finding::Proved(if property.ideal.is_some() { Vec::from_iter(label) } else { Vec::new() })
             }
             Outcome::Open(_) | Outcome::Declined(_) => Finding::Open,
         };

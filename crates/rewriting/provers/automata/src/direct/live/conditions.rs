@@ -83,7 +83,8 @@ pub(super) fn opening(numbering: &Numbering, step: &Member, set: &Closed<Set>) -
             .collect_vec()
     };
     let is_possible = step.parties.iter().all(|party| party.is_all() || !outside(party).is_empty());
-    let ends = step.parties.iter().filter(|_| is_possible).flat_map(outside);
+    let parties: &[_] = if is_possible { &step.parties } else { &[] };
+    let ends = parties.iter().flat_map(outside);
     &numbering.places(ends.map(|ends| ends[inner])) & &set.places
 }
 

@@ -208,7 +208,8 @@ impl Chooser<'_> {
         for slot in (0..slots.len()).filter(|slot| !junction.kept.contains(slot)) {
             let profiles = self.outlines.slots.profiles(self.query, slots[slot])?;
             self.query.spend(all.len() * profiles.len())?;
-            let atom = junction.creators[slot].filter(|_| !self.outlines.slots.features.values().is_empty());
+            let atom =
+                if self.outlines.slots.features.values().is_empty() { None } else { junction.creators[slot] };
             let with = |(mut decision, position): (Decision, usize)| {
                 let counts = Counts { once: profiles[position].bits, twice: 0 };
                 let variable = Some(junction.variables[slot]);

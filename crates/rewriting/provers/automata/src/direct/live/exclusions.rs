@@ -170,12 +170,10 @@ impl<'q> Samples<'q> {
             let Scope::Local(rule, variables) = scope else { continue };
             let types =
                 variables.iter().map(|variable| &self.query.system.rules[*rule].variables[*variable].types);
-            for sets in sets
-                .clone()
-                .permutations(variables.len())
-                .filter(|_| variables.len() == conditions.len())
-                .take(MAX_ORDERS)
-            {
+            if variables.len() != conditions.len() {
+                continue;
+            }
+            for sets in sets.clone().permutations(variables.len()).take(MAX_ORDERS) {
                 let fits = |(set, types): (&Set, &Vec<_>)| {
                     set.ones().all(|place| types.contains(&self.query.numbering.states[place].0))
                 };

@@ -240,7 +240,10 @@ impl<'q> Fixpoint<'q> {
         let shared = production.shared.iter().map(|both| [both.left, both.right][side]);
         let shared =
             shared.map(|at| self.outlines.slots.get(configurations[configuration].outline.slots[at]));
-        let guesses = shared.map(|slot| (slot.component, slot.witness.minimum().filter(|_| is_guessed)));
+        let guesses = shared.map(|slot| {
+            let witness = if is_guessed { slot.witness.minimum() } else { None };
+            (slot.component, witness)
+        });
         let met = met.entry((id, guesses.collect())).or_default();
         met[side].push(configuration);
         met[1 - side].retain(|other| !configurations[*other].is_dropped);

@@ -225,7 +225,9 @@ impl<'q> Attempts<'q> {
             let mut proof = None;
             match self.check(&problem, self.simple, MAX_EXCLUDING)? {
                 Safety::Proved(found) => proof = Some(*found),
-                Safety::PotentialCounterexample(tree, _) => drop(within_effort(self.samples()?.add(&tree))?),
+                Safety::PotentialCounterexample(tree, _) => {
+                    within_effort(self.samples()?.add(&tree))?;
+                }
                 Safety::Open => {}
             }
 

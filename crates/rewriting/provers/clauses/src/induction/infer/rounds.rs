@@ -256,7 +256,10 @@ impl Prover<'_, '_> {
         let wanted = self.search.wanted(self.endings);
         for position in 0..self.claims.all.len() {
             let claim = &mut self.claims.all[position];
-            let Some(property) = claim.property().filter(|_| !claim.is_dropped) else { continue };
+            if claim.is_dropped {
+                continue;
+            }
+            let Some(property) = claim.property() else { continue };
             if matches!(self.endings[property], Some(Ending::Violated(_))) {
                 self.claims.drop(position);
             } else if !claim.is_lemma() && !wanted.contains(&property) {

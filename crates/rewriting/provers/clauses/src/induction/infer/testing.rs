@@ -136,7 +136,9 @@ impl Prover<'_, '_> {
         };
         if standing != Standing::Unlisted {
             sampled.retest(sample);
-            (0..WALKS).for_each(|_| sampled.walk(sample, &mut samples.random, effort));
+            for _ in 0..WALKS {
+                sampled.walk(sample, &mut samples.random, effort);
+            }
         }
         Ok(Some(Hit { instance: *instance, sample, image: Elements::new() }))
     }

@@ -78,7 +78,7 @@ impl Instances {
         }
 
         // The assumptions may exclude an instance that has no sample.
-        Ok(self.encoded[position].as_mut().filter(|_| setting.instance.count() > 0))
+        Ok(if setting.instance.count() > 0 { self.encoded[position].as_mut() } else { None })
     }
 }
 

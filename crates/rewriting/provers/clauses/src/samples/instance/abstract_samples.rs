@@ -47,10 +47,10 @@ impl Sampled {
                     next = Some((command, state));
                     ControlFlow::Break(())
                 });
-                next = next.filter(|_| evaluator.has_witnesses(translation, command));
-                if next.is_some() {
+                if next.is_some() && evaluator.has_witnesses(translation, command) {
                     break;
                 }
+                next = None;
             }
 
             let Some((command, state)) = next else { break };

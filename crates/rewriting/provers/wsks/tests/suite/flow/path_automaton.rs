@@ -93,7 +93,10 @@ impl Flow<'_, '_> {
                     } else {
                         (transition.to, transition.from)
                     };
-                    let Some(&there) = sets.get(there).filter(|_| here == state) else { continue };
+                    if here != state {
+                        continue;
+                    }
+                    let Some(&there) = sets.get(there) else { continue };
                     let is_below = (transition.direction == Direction::Down) == is_forward;
                     ways.push(if is_below {
                         let child = self.child(self.node, transition.child);

@@ -165,7 +165,10 @@ impl Generator {
     /// Calls `inside` with a test that an optional variable is not `none`, and with that variable in scope.
     fn tested(&mut self, inside: impl FnOnce(&mut Self, String) -> String) -> Option<String> {
         let variable = self.variable(|it| it.is_optional)?;
-        let name = self.read(&variable, 0).filter(|_| self.scope.loops.is_empty())?;
+        let name = self.read(&variable, 0)?;
+        if !self.scope.loops.is_empty() {
+            return None;
+        }
         let count = self.scope.locals.len();
         self.scope.locals.push(Local { name: name.clone(), ty: variable.ty });
         let text = inside(self, format!("{name} != none"));
@@ -328,7 +331,7 @@ impl Generator {
             }
             2..=4 if depth > 0 && self.may_quantify() => {
                 let variable = self.variable(|_| true)?;
-                let owner = variable.owner.filter(|_| !self.scope.is_port).map(Type::Component);
+                let owner = if self.scope.is_port { None } else { variable.owner.map(Type::Component) };
                 let ty = self.one_of(&owner.into_iter().chain(variable.indices).collect_vec())?;
                 Some(self.binding(ty, |own, binder, local| {
                     own.scope.loops.push(local);

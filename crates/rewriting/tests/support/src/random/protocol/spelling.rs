@@ -37,7 +37,9 @@ impl Spelling {
             match character {
                 '«' => chosen.push(characters.next() != Some(self.mark())),
                 '¦' => *chosen.last_mut().unwrap() ^= true,
-                '»' => _ = chosen.pop(),
+                '»' => {
+                    chosen.pop();
+                }
                 _ if chosen.contains(&false) => {}
                 _ => text.push(character),
             }

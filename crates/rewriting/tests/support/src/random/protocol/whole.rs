@@ -44,8 +44,8 @@ impl Generator {
 
     /// Returns the template of the parameters of an action, which are in scope, in two random orders.
     pub(super) fn permutable(&mut self, mut parameters: Vec<String>) -> String {
-        let mut first = self.scope.locals.iter().position(|local| matches!(local.ty, Type::Component(_)));
-        let first = first.take_if(|_| self.has_union).map(|position| parameters[position].clone());
+        let first = self.scope.locals.iter().position(|local| matches!(local.ty, Type::Component(_)));
+        let first = if self.has_union { first.map(|position| parameters[position].clone()) } else { None };
         if self.random.chance(40) {
             let ty = *self.random.pick(&[Type::Bool, Type::Small]);
             parameters.push(self.parameter(ty));
