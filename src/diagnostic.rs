@@ -33,7 +33,7 @@ pub struct DiagnosticReport {
 impl DiagnosticReport {
     /// Converts a diagnostic whose labels refer to `source`.
     pub fn new(diagnostic: &Diagnostic, severity: Severity, source: Option<&SourceFile>) -> Self {
-        let source = source.filter(|_| !diagnostic.labels.is_empty());
+        let source = if diagnostic.labels.is_empty() { None } else { source };
         let labels = diagnostic.labels.iter().filter_map(|label| {
             Some(LabelReport { position: Position::new(source?, label.span), text: label.text.clone() })
         });

@@ -158,9 +158,11 @@ impl Model for Counters {
 
     fn define(&mut self, text: &SourceFile, _: Option<Kind>) -> Defined {
         let id = PropertyId::new(self.properties.len());
-        match self.declare(&text.text, None).filter(|()| self.properties.len() > id.index()) {
-            Some(()) => Defined { property: Some(id), diagnostics: Vec::new() },
-            None => Defined { property: None, diagnostics: vec![malformed(Span::new(0, text.text.len()))] },
+        match self.declare(&text.text, None) {
+            Some(()) if self.properties.len() > id.index() => {
+                Defined { property: Some(id), diagnostics: Vec::new() }
+            }
+            _ => Defined { property: None, diagnostics: vec![malformed(Span::new(0, text.text.len()))] },
         }
     }
 

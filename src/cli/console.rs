@@ -75,7 +75,9 @@ impl Console {
         severity: Severity,
         source: Option<&SourceFile>,
     ) {
-        if let Some(source) = source.filter(|_| !diagnostic.labels.is_empty()) {
+        if let Some(source) = source
+            && !diagnostic.labels.is_empty()
+        {
             return self.line(&render::render_as(source, diagnostic, severity, self.error_color));
         }
         self.titled(&format!("{}[{}]", severity_name(severity), diagnostic.code.id), &diagnostic.message);

@@ -127,7 +127,8 @@ fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {
 
 /// Returns the hint for a missing file, which suggests a command or a file with a similar name.
 fn missing(path: &Path, name: &str) -> String {
-    match path.to_str().filter(|_| path.extension().is_none()).and_then(nearest_command) {
+    let command = if path.extension().is_none() { path.to_str().and_then(nearest_command) } else { None };
+    match command {
         Some(command) if name == command => {
             return format!("a command comes first: `paramcheck {command} …`");
         }

@@ -189,7 +189,8 @@ impl Subject {
         // again.
         let previous = session.source.take().filter(|source| source.name == files::name(&input.path));
         let is_repeated = previous.is_some() && !input.settings.parameters.is_empty();
-        let source = match input.source.clone().or(previous.filter(|_| is_repeated)) {
+        let previous = if is_repeated { previous } else { None };
+        let source = match input.source.clone().or(previous) {
             Some(source) => source,
             None => Arc::new(files::read(&input.path, files::MODEL_BYTES)?),
         };

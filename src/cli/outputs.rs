@@ -53,7 +53,10 @@ impl Format {
             let alias = if input == name { String::new() } else { format!(" (the same file as `{input}`)") };
             return Err(format!("`{name}` is an input of this command{alias}; choose another file"));
         }
-        let Some(extension) = extension(path).filter(|_| !path.is_dir()) else { return Ok(()) };
+        let Some(extension) = extension(path) else { return Ok(()) };
+        if path.is_dir() {
+            return Ok(());
+        }
         let mut known = languages.iter().map(|language| language.info()).flat_map(|info| {
             info.extensions.iter().chain(info.formats.iter().flat_map(|format| format.extensions))
         });

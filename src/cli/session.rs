@@ -181,7 +181,7 @@ impl Session {
     /// Prints an annotation if `--annotations` is given. It only repeats other output, so a failure is ignored.
     pub(super) fn annotate(&self, annotation: &Annotation<'_>) {
         if self.presentation.annotations {
-            _ = self.console.print(&annotation.to_string());
+            let _ = self.console.print(&annotation.to_string());
         }
     }
 

@@ -299,7 +299,7 @@ impl CheckJob<'_> {
         thread::scope(|scope| {
             let builder = || thread::Builder::new().stack_size(STACK_BYTES);
             // A browser has no threads. Progress is then not reported, and each verdict waits for the evidence before it.
-            _ = builder().spawn_scoped(scope, move || self.report_progress(&current));
+            let _ = builder().spawn_scoped(scope, move || self.report_progress(&current));
             let workers: Vec<_> = (0..EVIDENCE_THREADS)
                 .flat_map(|_| builder().spawn_scoped(scope, || self.prepare_evidence(waiting)))
                 .collect();
@@ -307,7 +307,9 @@ impl CheckJob<'_> {
             let checked =
                 self.check(properties, for_verdicts, started, &mut |result| match workers.is_empty() {
                     true => prepared = prepared.clone().and(self.emit_evidence(result)),
-                    false => _ = decided.send(result),
+                    false => {
+                        let _ = decided.send(result);
+                    }
                 });
             drop(decided);
             let checked = checked.and(prepared);
@@ -337,7 +339,7 @@ impl CheckJob<'_> {
         let mut report = |result: &CheckResult| {
             // A result comes with its verdict, and again when it is complete.
             if reported.insert(result.property.name.clone()) {
-                _ = started.send(None);
+                let _ = started.send(None);
                 (self.emit)(StreamEvent::Verdict { outcome: outcome(result.clone()) });
                 if self.with_evidence {
                     decided(result.clone());
@@ -349,7 +351,9 @@ impl CheckJob<'_> {
         options.threads = self.threads;
         options.shows_interim = self.order == Order::FastestFirst;
         driver::check(model, properties, &plan, &options, &budget, &mut |event| match event {
-            CheckEvent::Started(id) => _ = started.send(Some(id)),
+            CheckEvent::Started(id) => {
+                let _ = started.send(Some(id));
+            }
             // A result without details matters only if it withdraws a diagnosis.
             CheckEvent::Interim(result)
                 if result.details.is_empty() && !diagnosed.contains(&result.property.name) => {}
@@ -442,21 +446,21 @@ impl Subject {
         if let Status::Proved { proof } = &result.status {
             evidence.remarks.push(describe(proof.checked_by).to_owned());
         }
-        let shown =
-            match (result.trace(), self.model.family().filter(|_| result.scope.extent == Extent::AllSizes)) {
-                (Some(_), _) if result.property.kind == Kind::Equivalence => Ok(()),
-                (Some(trace), _) => {
-                    self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
-                }
-                (None, Some(family)) => {
-                    evidence.certificate = family.certificate(result);
-                    let explanation = family.explain(result, &Selection::Typical, true, budget);
-                    explanation.map(|found| {
-                        evidence.explanation = Some(found).filter(|found| *found != Explanation::default())
-                    })
-                }
-                (None, None) => Ok(()),
-            };
+        let family = if result.scope.extent == Extent::AllSizes { self.model.family() } else { None };
+        let shown = match (result.trace(), family) {
+            (Some(_), _) if result.property.kind == Kind::Equivalence => Ok(()),
+            (Some(trace), _) => {
+                self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
+            }
+            (None, Some(family)) => {
+                evidence.certificate = family.certificate(result);
+                let explanation = family.explain(result, &Selection::Typical, true, budget);
+                explanation.map(|found| {
+                    evidence.explanation = Some(found).filter(|found| *found != Explanation::default())
+                })
+            }
+            (None, None) => Ok(()),
+        };
         match shown {
             Err(bug @ Failure::Bug(_)) => return Err(bug),
             Err(failure) => evidence.remarks.push(format!("no illustration: {failure}")),

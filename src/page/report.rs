@@ -104,7 +104,7 @@ impl Reported {
         let (sender, events) = mpsc::channel();
         let emit = &|event| {
             observe(&event);
-            _ = sender.send(event);
+            let _ = sender.send(event);
         };
         let job = CheckJob {
             model: &*subject.model,
@@ -150,7 +150,9 @@ impl Reported {
                 StreamEvent::Verdict { outcome } | StreamEvent::Advice { outcome } => {
                     outcomes.insert(outcome.result.property.name.clone(), outcome);
                 }
-                StreamEvent::Evidence { property, evidence } => _ = found.insert(property, evidence),
+                StreamEvent::Evidence { property, evidence } => {
+                    found.insert(property, evidence);
+                }
                 _ => {}
             }
         }

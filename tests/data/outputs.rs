@@ -55,7 +55,7 @@ fn is_produced(
         |text: &String| paramcheck_driver::select(&mut *model, &[Request { text: text.clone(), kind: None }]);
     configuration.properties.iter().for_each(|declaration| drop(select(declaration)));
     let selected = select(&result.property.name).properties;
-    let trace = result.trace().filter(|_| needs == Needs::Trace);
+    let trace = if needs == Needs::Trace { result.trace() } else { None };
     let about = About { properties: &selected, trace, result: Some(result), ..About::default() };
     [about, About::default()].iter().any(|about| {
         let emit =

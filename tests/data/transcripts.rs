@@ -205,7 +205,10 @@ const INSTRUCTIONS: [(&str, Edit); 3] = [
 fn apply_edits(lines: &[String], place: &Path) {
     for (number, window) in lines.windows(3).enumerate() {
         let instruction = window[0].strip_suffix("`:").and_then(|start| start.rsplit_once(" `"));
-        let Some((phrase, name)) = instruction.filter(|_| window[2].starts_with("```")) else { continue };
+        if !window[2].starts_with("```") {
+            continue;
+        }
+        let Some((phrase, name)) = instruction else { continue };
         if let Some((_, edit)) = INSTRUCTIONS.iter().find(|(known, _)| phrase.ends_with(known)) {
             let inside = lines[number + 3..].iter().take_while(|line| !line.starts_with("```"));
             let block = inside.fold(String::new(), |text, line| text + line + "\n");

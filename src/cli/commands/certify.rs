@@ -66,16 +66,18 @@ impl Run for Arguments {
             Certified::Rejected(reason) => return session.judge(judgment(Acceptance::Rejected, reason)),
         };
         let property = &result.property;
-        for &id in selected.iter().filter(|_| self.properties.is_given()) {
-            let wanted = driver::property(&*subject.model, id)?;
-            if (&wanted.name, wanted.kind, &wanted.formula)
-                != (&property.name, property.kind, &property.formula)
-            {
-                let reason = format!(
-                    "the certificate is for `{}` ({}), not `{}`",
-                    property.name, property.formula, wanted.name
-                );
-                return session.judge(judgment(Acceptance::Rejected, reason));
+        if self.properties.is_given() {
+            for &id in &selected {
+                let wanted = driver::property(&*subject.model, id)?;
+                if (&wanted.name, wanted.kind, &wanted.formula)
+                    != (&property.name, property.kind, &property.formula)
+                {
+                    let reason = format!(
+                        "the certificate is for `{}` ({}), not `{}`",
+                        property.name, property.formula, wanted.name
+                    );
+                    return session.judge(judgment(Acceptance::Rejected, reason));
+                }
             }
         }
         let mut claim = text::claim(&result);

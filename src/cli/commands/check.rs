@@ -119,7 +119,9 @@ impl Arguments {
             self.check(session, input, cluster, &mut trace_path)
         })?;
         // After an error, the properties may not have been checked at all.
-        if let Some(path) = trace_path.filter(|_| session.exit() < Exit::InputError) {
+        if let Some(path) = trace_path
+            && session.exit() < Exit::InputError
+        {
             session.note(&format!("no trace written to {}: no violation was found", files::name(path)));
         }
         Ok(())

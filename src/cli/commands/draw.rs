@@ -205,8 +205,11 @@ impl Arguments {
         if let Some(step) = about.step.filter(|&step| step > length) {
             return Err(Error::usage(format!("--step {step}: the trace has the states 0 to {length}")));
         }
-        let name =
-            trace.property.as_ref().filter(|_| self.properties.is_given()).map(|property| &property.name);
+        let name = if self.properties.is_given() {
+            trace.property.as_ref().map(|property| &property.name)
+        } else {
+            None
+        };
         let selected = subject.model.properties().iter().position(|property| Some(&property.name) == name);
         // A caption must not claim a violation that replay has not confirmed.
         if truth != Some(Truth::Violated) {

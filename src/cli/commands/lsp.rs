@@ -47,7 +47,7 @@ impl Run for Server {
         // The server itself has no time limit, and stays below its memory limit by declining work.
         let memory_limit = *MEMORY_LIMIT.get_or_init(|| limits.memory_bytes().or_else(memory::default_limit));
         let job_command = move |kind: JobKind, time_limit: Duration| {
-            let bytes = memory_left().filter(|_| kind == JobKind::Trial).or(memory_limit);
+            let bytes = if kind == JobKind::Trial { memory_left().or(memory_limit) } else { memory_limit };
             let mebibytes = bytes.map(|bytes| (bytes >> 20).max(1));
             let limits = Limits { time_limit: Some(time_limit), memory_limit: mebibytes };
             let call = match kind {

@@ -179,7 +179,9 @@ struct Verdicts(Arc<Mutex<BTreeMap<(String, String), Verdict>>>);
 impl Verdicts {
     fn observe(&self, file: &str, event: &StreamEvent) {
         let mut verdicts = lock(&self.0);
-        let mut set = |name: &str, verdict| _ = verdicts.insert((file.to_owned(), name.to_owned()), verdict);
+        let mut set = |name: &str, verdict| {
+            verdicts.insert((file.to_owned(), name.to_owned()), verdict);
+        };
         match event {
             StreamEvent::Model { model } => {
                 model.properties.iter().for_each(|property| set(&property.name, Verdict::Unknown))

@@ -84,14 +84,19 @@ impl Run for Arguments {
             return Err(missing.help(format!("`paramcheck test {name} --update` creates it")).into());
         }
         let mut tally = Tally::default();
-        for folder in all.iter().take_while(|_| !supervisor::is_interrupted()) {
+        for folder in &all {
+            if supervisor::is_interrupted() {
+                break;
+            }
             let result = self.test(session, folder, &mut tally);
-            result
-                .is_err()
-                .then(|| tally.add(&files::name(&folder.join(FILE_NAME)), "file", TestOutcome::Untested));
+            if result.is_err() {
+                tally.add(&files::name(&folder.join(FILE_NAME)), "file", TestOutcome::Untested);
+            }
             session.recover(result)?;
         }
-        if let Some(path) = self.junit.as_deref().filter(|_| !supervisor::is_interrupted()) {
+        if let Some(path) = self.junit.as_deref()
+            && !supervisor::is_interrupted()
+        {
             files::save(path, Mode::Replace, "", &junit::xml(&tally.cases))?;
         }
         let count = |count, word| if count > 0 { format!(", {count} {word}") } else { String::new() };
@@ -169,11 +174,14 @@ impl Arguments {
         let document = source.text.parse().map_err(Bug::new)?;
         let threads = self.threads.count();
         let mut tester = Tester { is_update: self.update, threads, tally, source, document, changes: 0 };
-        for case in cases.iter().take_while(|_| !supervisor::is_interrupted()) {
+        for case in &cases {
+            if supervisor::is_interrupted() {
+                break;
+            }
             let result = tester.test(session, &folder.join(&case.file), case);
-            result.is_err().then(|| {
-                tester.tally.add(&files::name(&folder.join(&case.file)), "file", TestOutcome::Untested)
-            });
+            if result.is_err() {
+                tester.tally.add(&files::name(&folder.join(&case.file)), "file", TestOutcome::Untested);
+            }
             session.recover(result)?;
         }
         if tester.changes > 0 && !supervisor::is_interrupted() {
@@ -390,7 +398,7 @@ fn check(
     let options = Options {
         max_states: configuration.max_states,
         // The value may come from the defaults for all models, so ignore it for languages without invariants.
-        invariants: configuration.invariants.as_deref().filter(|_| !info.invariants.is_empty()),
+        invariants: if info.invariants.is_empty() { None } else { configuration.invariants.as_deref() },
         memory: supervisor::memory_left(),
         ..options
     };

@@ -147,7 +147,9 @@ impl Record {
         }
         output.flush()?;
         let stopped = DiagnosticReport::new(&supervisor::diagnostic(stop), Severity::Error, None);
-        if let Some(report) = document.files.last_mut().filter(|_| self.pending.is_empty()) {
+        if self.pending.is_empty()
+            && let Some(report) = document.files.last_mut()
+        {
             report.diagnostics.push(stopped.clone());
         }
         document.unlisted_results =

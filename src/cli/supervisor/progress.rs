@@ -164,7 +164,9 @@ fn draw() {
             }
             _ => continue,
         };
-        if let Some(notice) = notice.take_if(|_| elapsed >= LONG_TASK) {
+        if elapsed >= LONG_TASK
+            && let Some(notice) = notice.take()
+        {
             let _ = writeln!(erase(), "{notice}");
         }
 

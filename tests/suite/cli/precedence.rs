@@ -216,8 +216,13 @@ fn minimized(formula: &str) -> String {
     loop {
         let mut open = Vec::new();
         let shorter = (0..tokens.len()).find_map(|at| {
-            open.extend((tokens[at] == "(").then_some(at));
-            let start = open.pop_if(|_| tokens[at] == ")")?;
+            if tokens[at] == "(" {
+                open.push(at);
+            }
+            if tokens[at] != ")" {
+                return None;
+            }
+            let start = open.pop()?;
             let shorter = [&tokens[..start], &tokens[start + 1..at], &tokens[at + 1..]].concat();
             (read(&shorter) == meaning).then_some(shorter)
         });

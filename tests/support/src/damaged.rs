@@ -60,7 +60,9 @@ impl FrontEnd {
             let mut tokens = (self.tokens)(random.choose(&texts).unwrap());
             let at = random.below(tokens.len() as u64) as usize;
             match random.below(3) {
-                0 => _ = tokens.remove(at),
+                0 => {
+                    tokens.remove(at);
+                }
                 1 => tokens.insert(at, random.choose(&words).unwrap()),
                 _ => tokens[at] = random.choose(&words).unwrap(),
             }

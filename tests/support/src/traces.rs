@@ -98,17 +98,19 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
     }
     forge("an empty cycle", &|trace| trace.end = End::Loop { from: trace.steps.len() });
     forge("a runtime error", &|trace| trace.end = End::Fault { message: "forged".to_owned() });
-    for position in [0, trace.steps.len().saturating_sub(1)].into_iter().filter(|_| !trace.steps.is_empty()) {
-        forge("a participant", &|trace| {
-            let participant = Participant { agent: "Ghost#9".to_owned(), action: String::new() };
-            trace.steps[position].event.participants.push(participant);
-        });
-        forge("a label", &|trace| trace.steps[position].event.label.push('x'));
-        forge("a change", &|trace| {
-            trace.steps[position].changes.push(Change { variable: 0, value: value() })
-        });
-        if !trace.steps[position].changes.is_empty() {
-            forge("a missing change", &|trace| drop(trace.steps[position].changes.pop()));
+    if !trace.steps.is_empty() {
+        for position in [0, trace.steps.len() - 1] {
+            forge("a participant", &|trace| {
+                let participant = Participant { agent: "Ghost#9".to_owned(), action: String::new() };
+                trace.steps[position].event.participants.push(participant);
+            });
+            forge("a label", &|trace| trace.steps[position].event.label.push('x'));
+            forge("a change", &|trace| {
+                trace.steps[position].changes.push(Change { variable: 0, value: value() })
+            });
+            if !trace.steps[position].changes.is_empty() {
+                forge("a missing change", &|trace| drop(trace.steps[position].changes.pop()));
+            }
         }
     }
     all

@@ -28,8 +28,12 @@ pub(super) fn set(document: &mut DocumentMut, case: &Case, key: &str, to: Option
             *value.decor_mut() = previous.as_value().map(Value::decor).cloned().unwrap_or_default();
             *previous = Item::Value(value);
         }
-        (Some(value), None) => _ = table.insert(key, Item::Value(value)),
-        (None, _) => _ = table.remove(key),
+        (Some(value), None) => {
+            table.insert(key, Item::Value(value));
+        }
+        (None, _) => {
+            table.remove(key);
+        }
     }
     // Reformat an inline table: it has no comments to lose, and its spacing depends on which entry is last.
     item.as_inline_table_mut().map(InlineTable::fmt);

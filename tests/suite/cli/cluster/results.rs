@@ -81,8 +81,12 @@ fn examples_of_rewriting_systems() {
     let models = [".rs", ".rws"].map(|extension| models(Path::new("examples"), extension)).concat();
     assert!(models.len() > 80);
     // Each instance takes its own rounds, and some examples have many instances.
-    let sample = scale::every(8, 8, models.iter().map(String::as_str)).filter(|_| scale::is_long());
-    for model in sample.chain(["examples/rings/sole-owner.rws"]) {
+    let mut sample = Vec::new();
+    if scale::is_long() {
+        sample.extend(scale::every(8, 8, models.iter().map(String::as_str)));
+    }
+    sample.push("examples/rings/sole-owner.rws");
+    for model in sample {
         let Some(size) = small_size(model) else {
             assert!(model.ends_with("multi-paxos.rws"), "{model} has no small instance");
             continue;

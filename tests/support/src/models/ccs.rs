@@ -30,8 +30,13 @@ impl Generator {
     }
 
     fn names(&mut self) -> String {
-        let all = ACTIONS.iter().filter(|_| self.random.chance(40)).copied();
-        all.collect::<Vec<_>>().join(", ")
+        let mut names = Vec::new();
+        for name in ACTIONS {
+            if self.random.chance(40) {
+                names.push(name);
+            }
+        }
+        names.join(", ")
     }
 
     /// A CCS process, parenthesized as needed. It refers to constants only in tail position and after an

@@ -280,7 +280,9 @@ impl Writer {
 
     fn small(&mut self) -> String {
         let has_stigmergy = self.kinds[self.own].has_stigmergy;
-        if let Some(local) = self.locals.last().filter(|_| self.random.one_in(2)) {
+        if let Some(local) = self.locals.last()
+            && self.random.one_in(2)
+        {
             return local.clone();
         }
         match (self.random.below(16), self.picked.clone()) {

@@ -122,7 +122,13 @@ impl Systems {
     }
 
     fn some_types(&mut self) -> Vec<usize> {
-        (0..5).filter(|_| self.below(2) == 0).collect()
+        let mut types = Vec::new();
+        for ty in 0..5 {
+            if self.below(2) == 0 {
+                types.push(ty);
+            }
+        }
+        types
     }
 
     fn update(&mut self, visible: Environment<'_>) -> String {
