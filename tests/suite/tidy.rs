@@ -82,6 +82,40 @@ fn nothing_is_imported_wholesale() {
     assert!(globs.is_empty(), "{globs:#?}");
 }
 
+/// Returns the places where the code of the project, without its comments, has one of `patterns`.
+fn lines_with(patterns: &[String]) -> Vec<String> {
+    let mut found = Vec::new();
+    for (name, text) in files() {
+        for (number, line) in (1..).zip(text.lines()) {
+            let is_comment = line.trim_start().starts_with("//");
+            if !is_comment && patterns.iter().any(|pattern| line.contains(pattern)) {
+                found.push(format!("{name}:{number}"));
+            }
+        }
+    }
+    found
+}
+
+#[test]
+fn no_adapter_hides_a_condition() {
+    let mut patterns = Vec::new();
+    for adapter in ["filter", "take_if", "take_while", "skip_while", "pop_if", "pop_front_if"] {
+        for closure in ["|_|", "move |_|", "|()|"] {
+            patterns.push(format!(".{adapter}({closure}"));
+        }
+    }
+    let found = lines_with(&patterns);
+    assert!(found.is_empty(), "the closure ignores its argument; use `if` or `match`: {found:#?}");
+}
+
+#[test]
+fn no_body_is_an_assignment_to_a_wildcard() {
+    // The formatter puts a long body on a line of its own, after the indentation.
+    let patterns = ["=>", "|", " "].map(|before| format!("{before} _ = "));
+    let found = lines_with(&patterns);
+    assert!(found.is_empty(), "write a block with a statement, or use `let`: {found:#?}");
+}
+
 /// The files that Git tracks. Without Git, as in an unpacked archive, these are all files of the project.
 fn tracked_files() -> Vec<String> {
     let listing = Command::new("git").args(["ls-files", "-z"]).current_dir(root()).output_watched();
