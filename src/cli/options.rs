@@ -142,6 +142,7 @@ pub(super) fn add_languages(
     let with_values = |argument: Arg, choices: fn(&Info) -> &'static [Choice]| {
         described(argument, infos().flat_map(choices).copied())
     };
+
     let bounds_runs = !matches!(command.get_name(), "crosscheck" | "explore");
     command = command.mut_args(|argument| match argument.get_id().as_str() {
         "max_steps" if !bounds_runs => argument.hide(true),
@@ -152,6 +153,7 @@ pub(super) fn add_languages(
         "schedule" if infos().all(|info| info.schedules == [Schedule::Any]) => argument.hide(true),
         "engine" if argument.get_long_help().is_none() => with_values(argument, |info| info.engines),
         "invariants" => with_values(argument, |info| info.invariants),
+
         "shape" => {
             let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
             let line = |info: &Info, shape: &Template| {
@@ -160,6 +162,7 @@ pub(super) fn add_languages(
             let lines = infos().flat_map(|info| info.templates.iter().map(move |shape| line(info, shape)));
             argument.long_help(help + &lines.collect::<String>())
         }
+
         "reduction" => with_values(argument, |info| info.reductions),
         "what" => described(
             argument,
@@ -170,9 +173,11 @@ pub(super) fn add_languages(
         ),
         _ => argument,
     });
+
     if command.get_groups().all(|group| group.get_id() != LanguageOptions::GROUP) {
         return command;
     }
+
     let options = all().flat_map(|info| info.options.iter().map(move |option| (info, option)));
     command.args(options.unique_by(|(_, option)| option.name).map(|(info, option)| {
         let argument = Arg::new(option.name).long(option.name).help(option.help).help_heading(info.title);

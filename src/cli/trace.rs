@@ -123,15 +123,18 @@ impl Traced {
         properties: &PropertyOptions,
     ) -> Result<Self, Error> {
         files::reject_stdin_twice([&*input.path, path])?;
+
         let request = properties.errors.iter().chain(&properties.properties).at_most_one();
         let request = request
             .map_err(|_| Error::usage("a trace has one property: give at most one --property or --error"))?
             .map(|text| text.trim());
+
         let mut trace = read(path, input, request.and_then(|text| text.split('=').next()).map(str::trim))?;
         let language = match input.is_language_known {
             true => input.language,
             false => driver::language_of(session.languages, "", Some(&trace.language))?,
         };
+
         let mismatch = |problem: String, help| {
             Failure::input(&BAD_TRACE, format!("`{}` {problem}", files::name(path)), help)
         };
@@ -149,8 +152,10 @@ impl Traced {
             )
             .into());
         }
+
         let mut subject =
             Subject::load(session, &Input { language, settings: trace.settings.clone(), ..input.clone() })?;
+
         let is_recorded = trace.property.as_ref().is_some_and(|recorded| {
             let mut declared = subject.model.properties().iter();
             let is_edited = declared
@@ -162,6 +167,7 @@ impl Traced {
             trace.property = None;
             trace.witnesses.clear();
         }
+
         subject.model = driver::prepare(subject.model, &trace, &supervisor::budget())?;
         if is_replaced && let Some(&id) = subject.select(session, properties)?.first() {
             trace.property = Some(driver::property(&*subject.model, id)?.clone());

@@ -59,10 +59,12 @@ fn row(name: &str, system: &System, net: &Net) {
     let mut ours = f64::MAX;
     let mut spin = None::<f64>;
     let mut stateright = None::<f64>;
+
     let found = explore(system, net, usize::MAX);
     let others = found.states <= MAX_STATES_FURTHER;
     let spins =
         if others { [false, true].map(|packs| Spin::compile(name, net, packs)) } else { [None, None] };
+
     for _ in 0..RUNS {
         ours = ours.min(least_time(|| assert_eq!(explore(system, net, usize::MAX).states, found.states)));
         for verifier in spins.iter().flatten() {
@@ -70,6 +72,7 @@ fn row(name: &str, system: &System, net: &Net) {
             assert_eq!(states, found.states, "Spin: {name}");
             spin = Some(spin.map_or(seconds, |least| least.min(seconds)));
         }
+
         if others {
             let seconds = least_time(|| {
                 let checker = Packed::new(net).checker().threads(1).spawn_bfs().join();
@@ -78,6 +81,7 @@ fn row(name: &str, system: &System, net: &Net) {
             stateright = Some(stateright.map_or(seconds, |least| least.min(seconds)));
         }
     }
+
     let other = |seconds: Option<f64>, compared: f64| match seconds {
         Some(seconds) if seconds >= compared => {
             format!("{:.1} ({:.0}×)", seconds * 1e3, seconds / ours)
@@ -85,6 +89,7 @@ fn row(name: &str, system: &System, net: &Net) {
         Some(seconds) => format!("{:.1}", seconds * 1e3),
         None => "–".to_owned(),
     };
+
     println!(
         "| {name} | {} | {} | {} | {:.1} | {:.1} M | {:.1} | {} | {} |",
         found.bits,

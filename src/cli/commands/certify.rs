@@ -42,16 +42,19 @@ impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         supervisor::enforce(self.limits);
         session.present(self.presentation);
+
         let (assignments, paths): (Vec<_>, Vec<_>) =
             self.words.iter().cloned().partition(|word| is_assignment(word));
         let [model, evidence] = &paths[..] else {
             return Err(Error::usage("name the model, followed by the certificate"));
         };
         files::reject_stdin_twice([model.as_path(), evidence])?;
+
         let input = self.settings.single(&[vec![model.clone()], assignments].concat(), session)?;
         let mut subject = Subject::load(session, &input)?;
         let selected = subject.select(session, &self.properties)?;
         let family = subject.family("`certify`")?;
+
         let certificate = files::read(evidence, files::CERTIFICATE_BYTES)?;
         let certified = match family.certify(&certificate, &supervisor::budget()) {
             Err(Failure::Input(diagnostic)) => {
@@ -59,12 +62,14 @@ impl Run for Arguments {
             }
             other => other?,
         };
+
         let judgment =
             |outcome, text| Judgment { evidence: certificate.name.clone(), outcome, text, steps: None };
         let result = match certified {
             Certified::Accepted(result) => *result,
             Certified::Rejected(reason) => return session.judge(judgment(Acceptance::Rejected, reason)),
         };
+
         let property = &result.property;
         if self.properties.is_given() {
             for &id in &selected {
@@ -80,6 +85,7 @@ impl Run for Arguments {
                 }
             }
         }
+
         let mut claim = text::claim(&result);
         if property.formula != property.name {
             claim += &format!(" ({} = {})", property.name, property.formula);

@@ -103,11 +103,13 @@ fn execute_commands(
 ) -> Result<(), Error> {
     let is_terminal = io::stdin().is_terminal();
     paramcheck_files::protect_stdin();
+
     loop {
         budget.check()?;
         if is_terminal {
             session.print("> ")?;
         }
+
         let unreadable = |error| {
             files::plain(&UNREADABLE, format!("cannot read standard input: {}", files::reason(&error)))
         };
@@ -116,6 +118,7 @@ fn execute_commands(
         if !is_terminal && !echo.is_empty() {
             session.print(&format!("> {}\n", printable::replace(&echo, char::REPLACEMENT_CHARACTER)))?;
         }
+
         let result = match interpreter.execute_line(&line) {
             Effect::Quit => return Ok(()),
             Effect::Show(text) => session.print(&text),
@@ -133,6 +136,7 @@ fn execute_commands(
                 })
             }),
         };
+
         session.recover(result)?;
     }
 }

@@ -73,6 +73,7 @@ impl Run for Arguments {
             self.junit.as_deref(),
             session.languages,
         )?;
+
         let begin = Instant::now();
         let has_file = |folder: &PathBuf| exists(&folder.join(FILE_NAME));
         let mut all = folders::descendants(&self.folder)?;
@@ -83,6 +84,7 @@ impl Run for Arguments {
                 files::plain(&UNREADABLE, format!("there is no `{FILE_NAME}` in or below `{name}`"));
             return Err(missing.help(format!("`paramcheck test {name} --update` creates it")).into());
         }
+
         let mut tally = Tally::default();
         for folder in &all {
             if supervisor::is_interrupted() {
@@ -94,11 +96,13 @@ impl Run for Arguments {
             }
             session.recover(result)?;
         }
+
         if let Some(path) = self.junit.as_deref()
             && !supervisor::is_interrupted()
         {
             files::save(path, Mode::Replace, "", &junit::xml(&tally.cases))?;
         }
+
         let count = |count, word| if count > 0 { format!(", {count} {word}") } else { String::new() };
         let others = count(tally.written, "updated") + &count(tally.differences - tally.written, "not");
         let matches = plural(

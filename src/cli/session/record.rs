@@ -95,6 +95,7 @@ impl Record {
     pub(super) fn print_lines(&self, stop: Stop, color: bool) -> io::Result<Exit> {
         let mut output = BufWriter::new(io::stdout().lock());
         let mut count = 0;
+
         for pending in self.printable() {
             count += 1;
             let Some(result) = self.result(pending, stop) else { continue };
@@ -120,12 +121,15 @@ impl Record {
                     format!("{}  {name}  ({})", text::verdict(result.verdict(), color), without_details(stop))
                 }
             };
+
             writeln!(output, "{}{line}", self.prefix)?;
         }
+
         if let Some(rest) = self.unlisted(count, stop) {
             writeln!(output, "{}{}  {rest}", self.prefix, text::verdict(Verdict::Unknown, color))?;
         }
         output.flush()?;
+
         if count == 0 {
             supervisor::explain(stop, self.document.files.last().map(|report| &*report.file));
         }

@@ -73,6 +73,7 @@ impl Lasso {
                 .map(|(atom, value)| format!("{atom}{sign}{value}"))
                 .join(separator)
         };
+
         match language {
             "ccs" => {
                 let sum = |at, next| actions(at).map(|action| format!("{action}.P{next}")).join(" + ");
@@ -81,6 +82,7 @@ impl Lasso {
             "chor" => {
                 format!("system {}@x;\n", (0..self.cycle).filter_map(|at| actions(at).next()).join("@x; "))
             }
+
             "labs" => format!(
                 "system {{ spawn = A: 1 }}\nagent A {{ interface = {}\nBehavior = P0\n{} }}\n",
                 assigned(0, ": ", "; "),
@@ -89,11 +91,13 @@ impl Lasso {
                     self.values(next).iter().join(", ")
                 ))
             ),
+
             "rws" => format!(
                 "component Node {{ states {}; init s0; {} }}\nSys() <- new x . <t(x)> (Node(x));\n",
                 self.each(", ", |at, _| format!("s{at}")),
                 self.each(" ", |at, next| format!("s{at} -t-> s{next};"))
             ),
+
             "rcp" => format!(
                 "message-structure: M : bool\nagent A\nlocal: s : 0..5, a : 0..1, b : 0..1, c : 0..1\n\
                  init: s = 0 & {}\nrepeat: ( {} )\nsystem = A(one, true)\n",
@@ -103,6 +107,7 @@ impl Lasso {
                     assigned(next, " := ", ", ")
                 ))
             ),
+
             _ => format!(
                 "MODULE main\nVAR s : 0..5;\nASSIGN init(s) := 0; next(s) := case {} TRUE : 0; esac;\n{}",
                 self.each(" ", |at, next| format!("s = {at} : {next};")),

@@ -191,6 +191,7 @@ fn an_interrupted_wait_for_input_gives_a_document() {
         &["certify", MUX, "-"],
         &["crosscheck", "-", "--max-size", "3"],
     ];
+
     for (round, call) in calls.into_iter().enumerate() {
         for json in [&["--json"][..], &[]] {
             let mut process = Command::new("env");
@@ -198,6 +199,7 @@ fn an_interrupted_wait_for_input_gives_a_document() {
             process.args(call).args(json).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
             let mut child = process.spawn_watched().unwrap();
             let input = child.stdin.take();
+
             wait_until_it_catches(&mut child);
             if !json.is_empty() {
                 wait_until_it_reads(&mut child);
@@ -210,6 +212,7 @@ fn an_interrupted_wait_for_input_gives_a_document() {
                     .unwrap()
                     .success()
             );
+
             let output = child.wait_with_output().unwrap();
             drop(input);
             assert_eq!(output.status.code(), Some(130), "{call:?} {json:?}");
@@ -217,6 +220,7 @@ fn an_interrupted_wait_for_input_gives_a_document() {
                 assert_eq!((output.stdout, output.stderr), (Vec::new(), Vec::new()), "{call:?}");
                 continue;
             }
+
             let document = serde_json::from_slice(&output.stdout).unwrap();
             super::schema::assert_valid("Document", &document);
             let found = &document["files"][0]["diagnostics"][0];

@@ -226,6 +226,7 @@ fn completion_in_unfinished_text() {
     let rest = "component Node { states idle; var next: Node? = none; var hub[Node]: Hub = any; }\n\
         component Hub { var mode: {on, off} = on; }\nconst N = 2;\ntype Bit = 0..1;\nlink near(x, y);\n\
         action go() { }\n";
+
     let mut editor = Editor::start(&["--time-limit", "0"]);
     let mut all = String::new();
     for line in [
@@ -280,6 +281,7 @@ fn completion_in_unfinished_text() {
         });
         let _ = writeln!(all, "{line}\n    [{}]", words.join(", "));
     }
+
     insta::assert_snapshot!(all);
     editor.end();
 }

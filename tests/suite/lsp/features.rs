@@ -127,6 +127,7 @@ fn hovering() {
 fn definitions_and_references() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
     let mut all = String::new();
+
     for (name, text, places) in [
         (
             "m.rws",
@@ -162,6 +163,7 @@ fn definitions_and_references() {
             lines
         });
     }
+
     insta::assert_snapshot!(all);
     editor.end();
 }
@@ -170,6 +172,7 @@ fn definitions_and_references() {
 fn completions() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
     let head: &str = MODEL.split("error two").next().unwrap();
+
     let begun: Vec<(&str, String)> = vec![
         ("at the beginning", format!("{head}‸")),
         ("after #", format!("{head}error e = #‸")),
@@ -209,6 +212,7 @@ fn completions() {
         ("a new name", format!("{head}component ‸")),
         ("in a comment", format!("{head}// #‸")),
     ];
+
     let mut all = String::new();
     let mut show = |editor: &mut Editor, name: &str, what: &str, begun: &str| {
         let at = place(begun, "‸", 0, 0);
@@ -220,9 +224,11 @@ fn completions() {
         });
         let _ = writeln!(all, "{what}: {}", itertools::join(words, ", "));
     };
+
     for (what, begun) in begun {
         show(&mut editor, "m.rws", what, &begun);
     }
+
     for (what, begun) in [
         ("an item", "‸"),
         ("a process", "= ‸"),
@@ -236,9 +242,11 @@ fn completions() {
     ] {
         show(&mut editor, "p.ccs", what, &format!("{PROCESS}{begun}"));
     }
+
     for (what, begun) in [("a peer", "a@‸"), ("two peers", "a@[‸"), ("the second", "a@[buyer, ‸")] {
         show(&mut editor, "c.chor", what, &format!("{CHOREOGRAPHY}{begun}"));
     }
+
     insta::assert_snapshot!(all);
     editor.end();
 }

@@ -103,6 +103,7 @@ fn names_are_explained() {
 fn names_are_found() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
     editor.open("model.labs", MODEL);
+
     let range = |value: &Value| {
         let at = |at: &Value| format!("{}:{}", at["line"], at["character"]);
         format!("{}-{}", at(&value["start"]), at(&value["end"]))
@@ -111,6 +112,7 @@ fn names_are_found() {
         let all = value.as_array().unwrap().iter().map(|one| range(&one["range"]));
         all.collect::<Vec<_>>().join(" ")
     };
+
     let places = [
         ("free", 2),
         ("mood", 2),
@@ -122,6 +124,7 @@ fn names_are_found() {
         ("g = 1", 0),
         ("t }", 0),
     ];
+
     let all = show_at(&mut editor, &places, |editor, at| {
         let defined = ranges(editor.at("textDocument/definition", "model.labs", at).unwrap());
         let (line, character) = at;
@@ -134,6 +137,7 @@ fn names_are_found() {
         format!("  defined {defined}\n  written {references}")
     });
     insta::assert_snapshot!("places", all);
+
     let symbols = editor.about("textDocument/documentSymbol", "model.labs");
     let mut lines = String::new();
     for symbol in symbols.as_array().unwrap() {
@@ -148,6 +152,7 @@ fn names_are_found() {
             );
         }
     }
+
     insta::assert_snapshot!("outline", lines);
     editor.end();
 }
@@ -191,6 +196,7 @@ fn words_are_completed() {
 fn names_are_changed_everywhere() {
     let mut editor = Editor::start(&["--time-limit", "0"]);
     editor.open("model.labs", MODEL);
+
     let rename = |editor: &mut Editor, (needle, nth): (&str, usize), name: &str| {
         let (line, character) = place(MODEL, needle, nth, 1);
         let position = json!({ "line": line, "character": character });
@@ -198,6 +204,7 @@ fn names_are_changed_everywhere() {
             json!({ "textDocument": { "uri": uri("model.labs") }, "position": position, "newName": name });
         editor.request("textDocument/rename", params)
     };
+
     for (place, name, count) in [
         (("free", 0), "open", 9),
         (("mood", 0), "temper", 7),
@@ -216,6 +223,7 @@ fn names_are_changed_everywhere() {
         assert_eq!(editor.open("other.labs", &renamed), Vec::<Value>::new(), "{renamed}");
         editor.close("other.labs");
     }
+
     let mut rejected = String::new();
     for (place, name) in [
         (("free", 0), "Free"),
@@ -232,6 +240,7 @@ fn names_are_changed_everywhere() {
             }
         }
     }
+
     insta::assert_snapshot!("renames-refused", rejected);
     editor.end();
 }

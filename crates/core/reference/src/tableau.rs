@@ -354,6 +354,7 @@ impl Tableau {
         meter: &mut Meter<'_>,
     ) -> Result<BTreeSet<(Nodes, Nodes)>, Incomplete> {
         meter.charge(values.len() / VALUES_PER_UNIT)?;
+
         let mut found = BTreeSet::new();
         let mut open = vec![Branch { now: self.states[state].clone(), ..Branch::default() }];
         while let Some(mut branch) = open.pop() {
@@ -361,6 +362,7 @@ impl Tableau {
                 found.insert((branch.next, branch.postponed));
                 continue;
             };
+
             let copies = if let Node::Or(parts) = self.closure.node(id) { parts.len() } else { 1 };
             let work = copies * (1 + (branch.now.len() + branch.next.len()) / VALUES_PER_UNIT);
             self.work += work;
@@ -368,6 +370,7 @@ impl Tableau {
             if self.work > MAX_WORK {
                 return Err(Incomplete::Formula);
             }
+
             match (values[id], self.closure.node(id)) {
                 (Some(true), _) => open.push(branch),
                 (Some(false), _) => {}
@@ -396,6 +399,7 @@ impl Tableau {
                 }
             }
         }
+
         Ok(found)
     }
 }

@@ -144,6 +144,7 @@ fn the_engines_agree_with_an_enumeration() {
         let structure = &structure(random, 8);
         let own = Expression::All([0, 1].map(|_| expression(random, 2)).into());
         let query = never(own.clone());
+
         let evolution = &Evolution::new(structure);
         let program = &program(structure, &query);
         let holds = |state: &State| structure.value(&own, state) == Some(1);
@@ -157,6 +158,7 @@ fn the_engines_agree_with_an_enumeration() {
                 !reachable(evolution, evolution.initial(), holds).iter().any(is_lost),
             ),
         ];
+
         let circuit = &Circuit::new(program, budget).unwrap();
         let order = &Order::ALL[seed as usize % 4].bits(structure, circuit);
         let observed = all.iter().unique_by(|state| state.values[1]).count();
@@ -165,6 +167,7 @@ fn the_engines_agree_with_an_enumeration() {
             [counts.states.all, counts.matching.all, counts.states.observed],
             [all.len(), all.iter().filter(|it| holds(it)).count(), observed].map(Into::into)
         );
+
         for (goal, is_true) in goals {
             match bdd::decide(circuit, goal, order, WORK, budget).unwrap() {
                 Outcome::Holds(set) if goal == Goal::Never => {
@@ -190,6 +193,7 @@ fn the_engines_agree_with_an_enumeration() {
                 }
             }
         }
+
         let mut waiting = reachable(evolution, evolution.initial(), holds);
         waiting.retain(|state| !holds(state));
         let is_left = |waiting: &BTreeSet<State>, state: &State| {
@@ -208,6 +212,7 @@ fn the_engines_agree_with_an_enumeration() {
             }
         }
         verdicts.push((Goal::Inevitable, waiting.is_empty()));
+
         let machine = &Sequential::new(circuit);
         match ic3::decide(circuit, machine, WORK, budget).unwrap() {
             Outcome::Holds(cubes) => {
@@ -221,6 +226,7 @@ fn the_engines_agree_with_an_enumeration() {
         }
         verdicts.extend(goals);
     }
+
     assert!(
         verdicts
             .iter()

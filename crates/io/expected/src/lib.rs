@@ -302,6 +302,7 @@ impl Configuration {
                     self.settings.parameters.insert(entry.key.to_owned(), value);
                 }
             }
+
             "schedule" => self.settings.schedule = entry.choice(Schedule::ALL, Schedule::name)?,
             "fairness" => self.settings.fairness = Some(entry.choice(Fairness::ALL, Fairness::name)?),
             "options" => {
@@ -313,6 +314,7 @@ impl Configuration {
                     self.settings.options.insert(entry.key.to_owned(), value);
                 }
             }
+
             "time-limit" => {
                 let limit = json(entry.item).as_f64().and_then(|time| Duration::try_from_secs_f64(time).ok());
                 self.time_limit = Some(entry.require(limit, "a number of seconds", "time-limit = 2.5")?);
@@ -323,16 +325,19 @@ impl Configuration {
                 self.is_partial = entry.require(entry.item.as_bool(), "a Boolean", "partial = true")?
             }
             "properties" => self.properties = entry.strings(r#"properties = ["served = idle ~> busy"]"#)?,
+
             "counts" => {
                 for entry in entries(entry.table("counts = { states = 12 }")?) {
                     self.facts.insert(entry.key.to_owned(), entry.count()?.to_string());
                 }
             }
+
             DIAGNOSTICS => {
                 let codes = entry.strings(r#"diagnostics = ["E0203"]"#)?;
                 self.facts.insert(DIAGNOSTICS.to_owned(), format!("[{}]", codes.join(", ")));
             }
             "notes" => self.notes = json(entry.item),
+
             _ => return Err(entry.unknown(SETTINGS)),
         }
         Ok(())

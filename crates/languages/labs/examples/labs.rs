@@ -18,12 +18,14 @@ use paramcheck_labs::syntax::Parameters;
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);
     let mut text = std::fs::read_to_string(arguments.next().ok_or("missing argument FILE")?)?;
+
     let budget = Budget::unlimited();
     let mut rules = Rules::default();
     let mut limits = Limits::new(&budget);
     let mut reductions = Reductions::default();
     let mut parameters = Parameters::new();
     let mut names = Vec::new();
+
     for argument in arguments {
         match argument.as_str() {
             "round-robin" => rules.schedule = Schedule::RoundRobin,
@@ -45,11 +47,13 @@ fn main() -> Result<(), Box<dyn Error>> {
             },
         }
     }
+
     let begin = Instant::now();
     let loaded = paramcheck_labs::syntax::load(&text, &parameters);
     let system = loaded.system.ok_or_else(|| format!("{:?}", loaded.diagnostics))?;
     let engine = Engine::new(&system, rules, &budget)?;
     println!("{} bits", engine.bits());
+
     if names.is_empty() {
         println!("{:?}", engine.explore(None, &limits)?);
     }
@@ -70,6 +74,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         };
         println!("{}: {what}", property.name);
     }
+
     println!("{:.2} s", begin.elapsed().as_secs_f64());
     Ok(())
 }

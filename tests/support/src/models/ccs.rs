@@ -51,6 +51,7 @@ impl Generator {
                 _ => format!("{}.0", self.action()),
             };
         }
+
         let next = depth - 1;
         match self.below(12) {
             0..3 => format!("{}.{}", self.action(), enclosed(&self.process(next, is_tail, true))),
@@ -63,6 +64,7 @@ impl Generator {
                 format!("({}; {})", self.process(next, false, false), self.process(next, is_tail, is_guarded))
             }
             7 | 8 => format!("({} | {})", self.process(next, false, false), self.process(next, false, false)),
+
             9 => {
                 let set = [self.action(), self.action()];
                 let set: Vec<&str> = set.iter().map(String::as_str).filter(|name| *name != "tau").collect();
@@ -71,6 +73,7 @@ impl Generator {
                 format!("({left} |[{}]| {right})", set.join(", "))
             }
             10 => format!("({}) \\ {{{}}}", self.process(next, false, false), self.names()),
+
             _ => match self.below(3) {
                 0 => format!("({}) ^ 2", self.process(next.min(1), false, false)),
                 _ => {

@@ -68,25 +68,30 @@ impl Writer {
         let _ = writeln!(out, "  spawn = {}", spawn.join(", "));
         self.own = 0;
         let _ = writeln!(out, "}}");
+
         let s = self.init();
         let t = self.init();
         let u = self.init();
         let v = self.init();
         let link = self.link();
         let _ = writeln!(out, "stigmergy S {{ link = {link}\n  s, t: {s}, {t}; u: {u}; v[2]: {v} }}");
+
         for own in 0..self.kinds.len() {
             self.own = own;
             out += &self.agent();
         }
+
         if self.is(5) {
             let _ = writeln!(out, "assume {{ H = {} }}", self.property());
         }
+
         out += "check {\n";
         for (number, modality) in
             ["always", "eventually", "finally", "fairly", "fairly_inf", "always"].iter().enumerate()
         {
             let _ = writeln!(out, "  P{number} = {modality} {}", self.property());
         }
+
         for number in 0..3 {
             let opens = self.property();
             let closes = self.property();
@@ -99,6 +104,7 @@ impl Writer {
             let formula = self.property();
             let _ = writeln!(out, "  Q{number} = {first} ({opens}) {second} ({closes}), {within} {formula}");
         }
+
         out += "}\n";
         out
     }

@@ -160,11 +160,13 @@ impl Systems {
                 format!("k{}: ", self.labels)
             }
         };
+
         let types = self.some_types();
         let received = self.some_types();
         let channel = self.one(&["*", "*", "c", "c", "d", "h"]);
         let plain = Environment::default();
         let receives = Environment { sent: &received, ..plain };
+
         let body = match self.below(9) {
             0..4 => {
                 let sees = Environment { sent: &types, has_properties: true, has_channel: true };
@@ -177,6 +179,7 @@ impl Systems {
                 )
             }
             4..7 => format!("{{{}}} {channel}? {}", self.guard(receives), self.update(receives)),
+
             7 => {
                 let provider = if self.below(2) == 0 {
                     self.one(&["l", "u", "v"])
@@ -190,6 +193,7 @@ impl Systems {
                     self.update(receives)
                 )
             }
+
             _ => {
                 let provider = self.one(&["any", "any", "myself"]);
                 format!(
@@ -200,6 +204,7 @@ impl Systems {
                 )
             }
         };
+
         format!("{label}{body}")
     }
 

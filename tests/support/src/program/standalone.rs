@@ -47,6 +47,7 @@ fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, printed: &
     let mut lines = printed.lines();
     let mut end = Vec::new();
     let mut shown = Vec::new();
+
     for line in &mut lines {
         if let Some(values) = line.strip_prefix("   ") {
             let values = values.split(", ").map(|value| value.split_once(" = ").unwrap().1.parse().unwrap());
@@ -63,18 +64,21 @@ fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, printed: &
         let label = plain.structure.triples[taken[taken.len() - 1]].label().unwrap();
         assert!(words.starts_with(&plain.structure.labels[label]), "{line}");
     }
+
     end.extend(lines);
     let moments = plain.follow(&taken, shown.first()).unwrap_or_else(|| panic!("no run: {printed}"));
     if !plain.structure.variables.is_empty() {
         let values: Vec<&Vec<i64>> = moments.iter().map(|moment| &moment.state.values).collect();
         assert_eq!(values, shown.iter().collect::<Vec<_>>(), "{printed}");
     }
+
     let last = &moments[taken.len()];
     let (Demand::Never(condition) | Demand::Eventually(condition)) = demand else {
         panic!("{demand:?} is not a query for C")
     };
     let holds: Vec<bool> = moments.iter().map(|moment| plain.holds(condition, moment)).collect();
     assert!(!holds[..taken.len()].contains(&true), "it went on: {printed}");
+
     let (words, expected) = match (demand, holds[taken.len()]) {
         (Demand::Never(_), true) => (vec![format!("violated at step {}", taken.len())], 1),
         (Demand::Eventually(_), true) => (vec![format!("holds at step {}", taken.len())], 0),
@@ -90,6 +94,7 @@ fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, printed: &
             (words, i32::from(is_violated))
         }
     };
+
     assert_eq!(end.len(), words.len(), "{printed}");
     for (line, words) in end.iter().zip(words) {
         assert!(line.ends_with(&words), "{printed}");

@@ -155,6 +155,7 @@ impl Engine<'_> {
             attribute(&mut result, self.name, begin);
             report(id, result);
         };
+
         let mut by_engine = match self.checker.decide_and_report(group, budget, report) {
             Err(Failure::Stopped(stop)) => {
                 let scope = model.summary().scope;
@@ -164,11 +165,13 @@ impl Engine<'_> {
             }
             other => other?,
         };
+
         if by_engine.len() != group.len() {
             return Err(
                 Bug::new(format!("the engine `{}` returned the wrong number of results", self.name)).into()
             );
         }
+
         for (result, &id) in
             by_engine.iter_mut().zip(group).filter_map(|(decided, id)| Some((decided.as_mut().ok()?, id)))
         {
@@ -181,6 +184,7 @@ impl Engine<'_> {
             }
             attribute(result, self.name, begin);
         }
+
         Ok(by_engine)
     }
 }

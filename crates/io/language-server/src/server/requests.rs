@@ -30,6 +30,7 @@ impl Server {
             "textDocument/hover" => self.at(params, &|document, offset| {
                 to_json(hover(document, offset, &self.worker.reports(document), self.configuration.glossary))
             }),
+
             "textDocument/definition" => {
                 self.at(params, &|document, offset| to_json(navigation::definitions(document, offset)))
             }
@@ -45,6 +46,7 @@ impl Server {
             "textDocument/completion" => {
                 self.at(params, &|document, offset| to_json(navigation::completions(document, offset)))
             }
+
             "textDocument/prepareRename" => self.at(params, &|document, offset| {
                 to_json(document.analysis().index.at(offset).first().map(|name| document.range(name.span)))
             }),
@@ -55,6 +57,7 @@ impl Server {
                     to_json(edit.map_err(|reason| (ErrorCode::RequestFailed, reason))?)
                 })
             }
+
             "textDocument/documentSymbol" => to_json(self.document(params)?.map(navigation::outline)),
             "textDocument/formatting" => to_json(self.document(params)?.map(Document::format)),
             "textDocument/codeLens" => to_json(
@@ -64,6 +67,7 @@ impl Server {
                 let CodeActionParams { range, .. } = parse(params.clone())?;
                 to_json(self.document(params)?.map(|document| explanations(document, range)))
             }
+
             "workspace/executeCommand" => self.execute(&parse(params)?),
             _ => Err((ErrorCode::MethodNotFound, format!("unknown method `{method}`"))),
         }

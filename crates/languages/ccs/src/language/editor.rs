@@ -62,12 +62,14 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
             },
         }
     }
+
     let tokens = lex(language, text).tokens;
     let spelling = |token: &Token<Language>| text.get(token.span.start..token.span.end).unwrap_or_default();
     let mut previous = "";
     let mut in_peer_list = false;
     for (token, next) in tokens.iter().zip(tokens.iter().skip(1)) {
         let name = Name { text: spelling(token), span: token.span };
+
         if token.kind == TokenKind::Name {
             let is_definition = spelling(next) == "=";
             let kind = match previous {
@@ -78,6 +80,7 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
             };
             let symbol =
                 if is_definition { builder.define(kind, "", name) } else { builder.mention(kind, "", name) };
+
             let item =
                 model.items.get(model.items.partition_point(|item| item.span().end <= name.span.start));
             if let Some(item) = item.filter(|item| kind == ACTION && item.span().start <= name.span.start) {
@@ -86,6 +89,7 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
         } else {
             in_peer_list = name.text == "[" && previous == "@" || in_peer_list && name.text == ",";
         }
+
         previous = name.text;
     }
     builder

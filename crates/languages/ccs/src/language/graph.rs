@@ -124,6 +124,7 @@ pub(super) fn bisimulation(
         [Ok(first), Ok(second)] => [first, second],
         [Err(why), _] | [_, Err(why)] => return Ok(vec![format!("no explanation: {why}")]),
     };
+
     let meter = comparison::meter(options.max_states, None, budget);
     let sides = [&graphs[0].lts, &comparison::respelled(&graphs[1].lts, &graphs[0].lts)];
     let classes = match classes(sides, comparison.relation.equivalence, &meter) {
@@ -132,9 +133,11 @@ pub(super) fn bisimulation(
             return Ok(vec![format!("no explanation: {}", comparison::unknown(error, &meter)?.text)]);
         }
     };
+
     if classes[0][0] != classes[1][0] {
         return Ok(vec!["the proof is no bisimulation: it relates each state to the set of states that the other process reaches by the same trace".to_owned()]);
     }
+
     let mut paragraphs = vec!["the bisimulation relates any two terms of a class".to_owned()];
     let all = classes[0].iter().unique().collect_vec();
     for (class, number) in all.iter().take(MAX_CLASSES).zip(1..) {
@@ -150,6 +153,7 @@ pub(super) fn bisimulation(
         }
         paragraphs.push(paragraph);
     }
+
     if all.len() > MAX_CLASSES {
         paragraphs.push(format!("and {} more classes", all.len() - MAX_CLASSES));
     }

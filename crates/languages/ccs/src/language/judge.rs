@@ -27,6 +27,7 @@ pub(super) fn judge(
 ) -> Result<Truth, Halt> {
     let not_violated = |reason: &str| Ok(Truth::NotViolated(reason.to_owned()));
     let rejected = |step: usize| Err(Halt::Rejected(format!("step {step} is not enabled")));
+
     let mut state = run.initial.clone();
     let mut positions = Vec::new();
     for taken in run.steps.iter().map(Some).chain([None]) {
@@ -38,6 +39,7 @@ pub(super) fn judge(
         positions.push(Position { enabled, taken, is_terminated: rules.is_terminated(&state) });
         state = taken.map_or(Ok(state.clone()), |step| rules.apply(&state, step))?;
     }
+
     let is_stuck = positions.last().is_some_and(|last| last.enabled.is_empty());
     let formula = match goal {
         Goal::NoDeadlock if is_stuck && !rules.is_terminated(&state) => return Ok(Truth::Violated),
@@ -46,12 +48,14 @@ pub(super) fn judge(
         Goal::Eventually(formula) => formula.clone().finally(),
         Goal::Ltl(formula) => formula.clone(),
     };
+
     let end = match run.end {
         End::Loop { from } if from >= run.steps.len() => return rejected(run.steps.len().max(1)),
         End::Loop { from } => system::End::Loop(from),
         _ if is_stuck => system::End::Stops,
         _ => system::End::Open,
     };
+
     if let system::End::Loop(from) = end {
         positions.pop();
         let agents = |steps: &[Move]| steps.iter().flat_map(Move::agents).collect::<BTreeSet<u32>>();
@@ -60,6 +64,7 @@ pub(super) fn judge(
             return not_violated("the cycle is not fair to some agent");
         }
     }
+
     let atoms = Atoms::new(&formula);
     let letters = |position: &Position<'_>| {
         let can =
@@ -69,6 +74,7 @@ pub(super) fn judge(
             position.taken.map(|taken| atoms.step_letter(taken.step.label)),
         )
     };
+
     match end {
         _ if atoms.is_violated(&system::Run { positions: positions.iter().map(letters).collect(), end }) => {
             Ok(Truth::Violated)

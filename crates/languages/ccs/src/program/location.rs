@@ -29,6 +29,7 @@ pub(crate) fn finish(
 ) -> Result<(), NotEncoded> {
     let agents: Vec<TermId> = drafts.agents.iter().map(|(term, ..)| *term).collect();
     let names = show::agents(system, &agents);
+
     let mut children = vec![0; names.len()];
     for (id, draft) in positions.counters.enumerate() {
         let agent = &names[draft.agent as usize];
@@ -43,6 +44,7 @@ pub(crate) fn finish(
                 counter_name(agent, *number)
             }
         };
+
         structure.counters.push(Counter {
             name,
             agent: draft.agent,
@@ -51,6 +53,7 @@ pub(crate) fn finish(
             initial: LocationId::new(0),
         });
     }
+
     let mut locations = Locations {
         system,
         positions: &positions,
@@ -72,6 +75,7 @@ pub(crate) fn finish(
             }
         }
     }
+
     for draft in drafts.triples {
         let exit = locations.exit(&draft.exit, structure, work)?;
         let Draft { entry, action, agents, via, .. } = draft;

@@ -195,6 +195,7 @@ impl<'a> Behaviors<'a> {
                 let then = |step: &Move| Move { target: self.sequence(step.target, second), ..*step };
                 Ok(moves.iter().map(then).collect())
             }
+
             Behavior::Parallel(synchronization, parts) => {
                 let moves: Vec<Rc<[Move]>> = parts.iter().map(|part| self.known(*part)).collect();
                 let labels: Vec<Vec<LabelId>> =
@@ -212,6 +213,7 @@ impl<'a> Behaviors<'a> {
                 })?;
                 Ok(result)
             }
+
             Behavior::Restrict(inside, set) => {
                 let forbidden = &self.system.restrictions[set];
                 let allowed = |step: &&Move| forbidden.binary_search(&step.label).is_err();
@@ -219,6 +221,7 @@ impl<'a> Behaviors<'a> {
                 let mut after = |step: &Move| self.intern(Behavior::Restrict(step.target, set));
                 Ok(moves.iter().filter(allowed).map(|step| Move { target: after(step), ..*step }).collect())
             }
+
             Behavior::Relabel(inside, map) => {
                 let names = &self.system.relabelings[map];
                 let moves = self.known(inside);

@@ -257,6 +257,7 @@ impl<'a> Interpreter<'a> {
                     };
                     moves[*agent as usize].iter().map(step).collect()
                 }
+
                 Node::Restrict(inside, set) => {
                     let forbidden = &self.system.restrictions[*set];
                     let mut steps = take(inside);
@@ -271,14 +272,17 @@ impl<'a> Interpreter<'a> {
                     }
                     steps
                 }
+
                 Node::Parallel(synchronization, parts) => {
                     let parts: Vec<Vec<Step<T>>> = parts.iter().map(take).collect();
                     let synchronization = &self.system.synchronizations[*synchronization];
                     joint(self.algebra, synchronization, &parts)?
                 }
             };
+
             of_node.push(steps);
         }
+
         self.budget.check()?;
         let Some(mut steps) = of_node.pop() else { unreachable!("a network has a root") };
         steps.sort();

@@ -250,6 +250,7 @@ impl<'a> Indexer<'a> {
                 self.builder.mention(PARAMETER, "", Name { text, span: expr.span });
             }
             ExprKind::Id(Some(owner)) => self.owner(owner),
+
             ExprKind::Reference(reference) => {
                 match &reference.of {
                     None => self.name(&reference.name),
@@ -260,6 +261,7 @@ impl<'a> Indexer<'a> {
                 }
                 self.expressions(&reference.indices);
             }
+
             ExprKind::Negative(inner)
             | ExprKind::Not(inner)
             | ExprKind::Absolute(inner)
@@ -272,6 +274,7 @@ impl<'a> Indexer<'a> {
             ExprKind::Temporal(formula) => self.expressions(formula.atoms()),
             ExprKind::If(parts) => self.expressions(parts.iter()),
             ExprKind::Foreign(_, arguments) => self.expressions(arguments),
+
             ExprKind::Quantified(quantifiers, body) => {
                 for quantifier in quantifiers {
                     self.global(AGENT, [&quantifier.kind]);
@@ -285,6 +288,7 @@ impl<'a> Indexer<'a> {
                 self.expression(condition);
             }
         }
+
         self.builder.leave(scope);
     }
 }

@@ -118,6 +118,7 @@ impl<'a> Part<'a> {
     /// Builds the automaton. `names` has the name of each component of the agent type.
     fn to_automaton(&self, texts: Texts<'_>, kind: KindId, names: &[String]) -> Automaton {
         let automaton = &self.structure.components[self.component];
+
         let describe = |id: TripleId| {
             let triple = &self.structure.triples[id];
             let guard = texts.guard(triple);
@@ -129,6 +130,7 @@ impl<'a> Part<'a> {
                 format!("{}: {text}", names[triple.acting.index()])
             }
         };
+
         let number = |id: TripleId| (id.index() + 1).to_string();
         let triples = self.arrows.iter().filter_map(|arrow| arrow.triple).sorted().dedup();
         let mut legend =
@@ -136,12 +138,14 @@ impl<'a> Part<'a> {
         if legend.iter().all(|entry| entry.meaning.chars().count() <= MAX_LABEL) {
             legend.clear();
         }
+
         let label = |id: TripleId| if legend.is_empty() { describe(id) } else { number(id) };
         let transitions = self.arrows.iter().map(|&Arrow { from, to, triple }| Transition {
             from,
             to,
             label: triple.map_or_else(|| JOIN.to_owned(), label),
         });
+
         let states = self.locations.iter().enumerate().map(|(index, &id)| {
             let location = &automaton.locations[id];
             let is_final = id.index() == 0;
@@ -156,6 +160,7 @@ impl<'a> Part<'a> {
             };
             State { name, tooltip, is_final }
         });
+
         Automaton {
             name: automaton
                 .parent

@@ -187,6 +187,7 @@ impl Code {
                 Some(word) => word,
                 None => code.word(context),
             },
+
             Code::Both(operator, operands) => {
                 let left = operands[0].word(context);
                 if is_halt(left) {
@@ -194,6 +195,7 @@ impl Code {
                 }
                 operate(*operator, left, operands[1].word(context), context.width)
             }
+
             Code::And(operands) => conjunction(&operands[0], &operands[1], context),
             Code::Or(operands) => {
                 let left = operands[0].word(context);
@@ -207,6 +209,7 @@ impl Code {
                 let inner = inner.word(context);
                 if is_number(inner) { i64::from(inner == 0) } else { inner }
             }
+
             Code::Element(array, indices) => array.word(indices, context),
             Code::If(parts) => {
                 let condition = parts[0].word(context);
@@ -216,6 +219,7 @@ impl Code {
                     _ => condition,
                 }
             }
+
             Code::Forall(parts) => {
                 let mut all = 1;
                 for part in parts {
@@ -230,6 +234,7 @@ impl Code {
                 }
                 all
             }
+
             Code::Exists(parts) => {
                 let mut any = 0;
                 for part in parts {
@@ -244,6 +249,7 @@ impl Code {
                 }
                 any
             }
+
             Code::Local(at) => context.locals.get(*at).copied().unwrap_or(UNDEFINED),
             _ => self.rare(context),
         }

@@ -229,12 +229,14 @@ impl<'a> Compiler<'a> {
         if self.is_too_large() {
             return Code::Word(UNDEFINED);
         }
+
         let code = match expr {
             Expr::Number(number) => Code::Word(fit(*number, self.width)),
             Expr::Id(owner) => self.owner(owner),
             Expr::Environment(at, indices) => {
                 element(environment(&self.system.environment[*at]), self.all(indices))
             }
+
             Expr::Of(owner, name, indices) => {
                 let owner = self.owner(owner);
                 let places = &self.system.names[*name].places;
@@ -252,10 +254,12 @@ impl<'a> Compiler<'a> {
                     Code::Of(Box::new(owner), self.arrays(*name), self.all(indices))
                 }
             }
+
             Expr::Local(at) => Code::Local(*at),
             Expr::Picked(first, count, index) => {
                 Code::Picked { first: *first, count: *count, index: Box::new(self.expr(index)) }
             }
+
             Expr::Negative(inner) => Code::Negative(Box::new(self.expr(inner))),
             Expr::Not(inner) => Code::Not(Box::new(self.expr(inner))),
             Expr::Binary(Operator::And, operands) => Code::And(self.two(operands)),
@@ -266,6 +270,7 @@ impl<'a> Compiler<'a> {
             Expr::Least(operands) => Code::Least(self.two(operands)),
             Expr::Greatest(operands) => Code::Greatest(self.two(operands)),
             Expr::If(parts) => Code::If(Box::new(parts.each_ref().map(|part| self.expr(part)))),
+
             Expr::Foreign(..) => {
                 self.has_foreign = true;
                 Code::Foreign
@@ -276,6 +281,7 @@ impl<'a> Compiler<'a> {
             }
             Expr::Count { kind, body, .. } => Code::Count(self.of_each(*kind, body)),
         };
+
         self.folded(code)
     }
 

@@ -222,6 +222,7 @@ impl<'a> Machine<'a> {
         if system.agents.iter().map(|kind| triples[*kind].triples.len()).sum::<usize>() > MAX_TRIPLES {
             return Err(Unsupported::TooLarge);
         }
+
         let mut fields: Vec<Values> = values.to_vec();
         for (cell, _) in kept.into_iter().flatten().enumerate().filter(|(_, kept)| !**kept) {
             fields[cell] = system.initial[cell].value(0).map_or_else(Values::undefined, Values::one);
@@ -230,10 +231,12 @@ impl<'a> Machine<'a> {
             fields.push(values);
             FieldId::new(fields.len() - 1)
         };
+
         let mut compiler = Compiler::new(system, rules.width).within(budget);
         let mut tabulator = Tabulator::new(values, rules.width);
         let components: IndexVec<KindId, _> =
             triples.iter().map(|structure| Arc::new(structure.components.clone())).collect();
+
         let mut agents: IndexVec<AgentId, Agent> = IndexVec::new();
         for kind in &system.agents {
             let is_held = |tuple: &&model::Tuple| system.kinds[*kind].stigmergies.contains(&tuple.stigmergy);
@@ -251,6 +254,7 @@ impl<'a> Machine<'a> {
                 initial: triples[*kind].initial,
             });
         }
+
         let mut tuples = IndexVec::new();
         for (id, tuple) in system.tuples.enumerate() {
             let holders: Vec<AgentId> = system.holders(id).collect();
@@ -267,6 +271,7 @@ impl<'a> Machine<'a> {
                 let copy = copies.push(Copy { agent: *holder, confirm, propagate, cells, rank, bit });
                 agent.held.push(Held { tuple: id, copy });
             }
+
             let link = &system.stigmergies[tuple.stigmergy].link;
             let mut links = Vec::new();
             for first in &holders {
@@ -279,6 +284,7 @@ impl<'a> Machine<'a> {
             let ranks = copies.as_slice().first().map_or(FieldId::new(0), |copy| copy.rank);
             tuples.push(Tuple::new(copies, ranks, links));
         }
+
         let first_counter = FieldId::new(fields.len());
         for agent in agents.iter_mut() {
             agent.counter = FieldId::new(fields.len());
@@ -289,10 +295,12 @@ impl<'a> Machine<'a> {
                     .map(|component| Values::between(0, number(component.locations.len()) - 1)),
             );
         }
+
         let turn = FieldId::new(fields.len());
         let counters = first_counter..turn;
         let has_turns = rules.schedule != Schedule::Free && !agents.is_empty();
         fields.push(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
+
         for ((id, kind), agent) in system.agents.enumerate().zip(agents.iter_mut()) {
             compiler.check(Unsupported::TooLarge)?;
             for triple in &triples[*kind].triples {
@@ -304,6 +312,7 @@ impl<'a> Machine<'a> {
                 if let (Some(kept), Some(action)) = (kept, &mut action) {
                     slice::leave_out(action, kept);
                 }
+
                 let [confirms, propagates] = triple.messages(system, *kind, rules.semantics).map(|tuples| {
                     let held = agent.held.iter().positions(|held| tuples.contains(&held.tuple));
                     held.fold(0, |bits, position| bits | 1 << position)
@@ -320,14 +329,17 @@ impl<'a> Machine<'a> {
                 });
             }
         }
+
         let assumptions =
             system.assumptions.iter().map(|assumption| compiler.formula(&assumption.formula)).collect();
         compiler.check(Unsupported::TooLarge)?;
+
         let formulas = system.properties.iter().map(|property| &property.formula);
         let mut formulas = formulas.chain(system.assumptions.iter().map(|assumption| &assumption.formula));
         let is_large = fields.len() > MAX_CHEAP_FIELDS
             || compiler.parts > MAX_CHEAP_CODE
             || formulas.any(|formula| system.size(formula) > MAX_CHEAP_FORMULA as u64);
+
         let layout = Layout::new(fields.iter().map(value_set));
         let kept = kept.map(<[bool]>::to_vec);
         Ok(Machine { system, rules, layout, agents, tuples, turn, counters, assumptions, kept, is_large })

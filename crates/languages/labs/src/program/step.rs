@@ -363,6 +363,7 @@ impl Machine<'_> {
         let copy = &tuple.copies[own_copy];
         let mut ranks = tuple.ranks_in(&scratch.fields).to_vec();
         let rank = ranks[own_copy.index()];
+
         let replies = |known: i64| {
             message == Message::Confirm && (known > rank || self.rules.semantics == Semantics::Paper)
         };
@@ -375,6 +376,7 @@ impl Machine<'_> {
             fault(word).map_or(Ok(()), Err)?;
             receiving.extend(is_true(word).then_some(at));
         }
+
         let field = self.agents[copy.agent].pending(message);
         scratch.set(field, scratch.get(field) & !copy.bit);
         for at in receiving {
@@ -385,6 +387,7 @@ impl Machine<'_> {
                 take_over(scratch, tuple, CopyId::new(at), own_copy);
             }
         }
+
         let mut used = ranks.clone();
         used.sort_unstable();
         used.dedup();

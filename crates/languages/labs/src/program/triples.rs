@@ -274,6 +274,7 @@ impl Encoder<'_> {
         if depth > MAX_DEPTH {
             return Err(Unsupported::TooLarge);
         }
+
         let system = self.system;
         loop {
             self.spend(1)?;
@@ -286,6 +287,7 @@ impl Encoder<'_> {
                 _ => break,
             }
         }
+
         let triples = match &system.processes[process] {
             Process::Nil | Process::Call(_) | Process::Sequence(_) => Vec::new(),
             Process::Act(action) => vec![self.step(component, Some(*action), rest)],
@@ -297,6 +299,7 @@ impl Encoder<'_> {
                 all
             }
             Process::Parallel(parts) => self.started(component, parts, rest, depth + 2)?,
+
             Process::Guarded { guard, is_conditional, body } => {
                 let mut all = self.first(component, *body, rest, depth + 1)?;
                 for triple in &mut all {
@@ -310,6 +313,7 @@ impl Encoder<'_> {
                 all
             }
         };
+
         self.drafts += triples.len();
         if self.drafts > self.left { Err(Unsupported::TooLarge) } else { Ok(triples) }
     }

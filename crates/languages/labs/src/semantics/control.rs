@@ -154,11 +154,13 @@ impl<'a> Control<'a> {
                 Process::Act(action) => {
                     vec![Edge { guards: Vec::new(), action: Some(*action), next: self.term(Term::Done) }]
                 }
+
                 Process::Call(definition) => {
                     self.spend(1, depth)?;
                     process = system.definitions[*definition].body;
                     continue;
                 }
+
                 Process::Choice(parts) => {
                     let mut edges = Vec::new();
                     for part in parts {
@@ -175,6 +177,7 @@ impl<'a> Control<'a> {
                     let parts: Vec<TermId> = parts.iter().map(|part| self.process(*part)).collect();
                     self.interleaved(&parts, depth + 2)?
                 }
+
                 Process::Guarded { guard, is_conditional, body } => {
                     let mut edges = self.first(*body, depth + 1)?;
                     self.spend(edges.len(), depth)?;

@@ -185,6 +185,7 @@ impl<'a> Evaluator<'a> {
             Expr::Id(agent_ref) => {
                 self.agent(agent_ref, choices)?.and_then(|agent| i64::try_from(agent.index()).ok())
             }
+
             Expr::Environment(at, indices) => {
                 let variable = &self.system.environment[*at];
                 let flat = self.flat(&variable.extents, indices, choices)?;
@@ -201,11 +202,13 @@ impl<'a> Evaluator<'a> {
                 let first = self.system.first_cells[agent] + place.offset;
                 flat.and_then(|flat| choices.read(first + flat, self.cells))
             }
+
             Expr::Local(at) => self.locals.get(*at).copied().flatten(),
             Expr::Picked(first, count, index) => {
                 let flat = self.flat(&[*count], std::slice::from_ref(index), choices)?;
                 flat.and_then(|flat| self.locals.get(first + flat).copied().flatten())
             }
+
             Expr::Negative(inner) => self.fitted(inner, i64::checked_neg, choices)?,
             Expr::Not(inner) => self.value(inner, choices)?.map(|value| i64::from(value == 0)),
             Expr::Binary(operator, operands) => self.binary(*operator, operands, choices)?,
@@ -219,6 +222,7 @@ impl<'a> Evaluator<'a> {
             Expr::Absolute(inner) => self.fitted(inner, i64::checked_abs, choices)?,
             Expr::Least(operands) => self.both(operands, choices)?.map(|(left, right)| left.min(right)),
             Expr::Greatest(operands) => self.both(operands, choices)?.map(|(left, right)| left.max(right)),
+
             Expr::If(parts) => {
                 let [condition, then, otherwise] = parts.as_ref();
                 match self.value(condition, choices)? {
@@ -228,6 +232,7 @@ impl<'a> Evaluator<'a> {
                 }
             }
             Expr::Foreign(..) => return Err(Halt::Foreign),
+
             Expr::Quantified { is_universal, kind, body, .. } => {
                 let mut all = Some(i64::from(*is_universal));
                 for agent in self.system.agents_of(*kind) {
@@ -242,6 +247,7 @@ impl<'a> Evaluator<'a> {
                 }
                 all
             }
+
             Expr::Count { kind, body, .. } => {
                 let mut count = Some(0);
                 for agent in self.system.agents_of(*kind) {

@@ -49,10 +49,12 @@ pub(super) fn first_initial_values(
         budget.check().map_err(NoValues::Stopped)?;
         let cells: Vec<Value> =
             system.initial.iter().zip(&numbers).map(|(initial, number)| initial.value(*number)).collect();
+
         let mut holds = true;
         for assumption in &system.assumptions {
             holds = holds && holds_in(system, &assumption.formula, &cells, rules).map_err(no_values)?;
         }
+
         if holds {
             all.push(cells);
             if all.len() == count {
@@ -67,6 +69,7 @@ pub(super) fn first_initial_values(
             let skipped = numbers.iter_mut().zip(&system.initial).skip(failing.min().unwrap_or(cells.len()));
             skipped.for_each(|(number, initial)| *number = initial.count() - 1);
         }
+
         let mut next = numbers.iter_mut().zip(&system.initial).rev();
         let carried = next.all(|(number, initial)| {
             *number += 1;

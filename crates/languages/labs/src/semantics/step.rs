@@ -428,6 +428,7 @@ impl<'a> Stepper<'a> {
         let system = self.system;
         let mut evaluator = Evaluator::new(system, &state.store.cells, self.rules.width);
         evaluator.first = Some(agent);
+
         let mut reads: BTreeSet<NameId> = BTreeSet::new();
         for (guard, is_positive) in &edge.guards {
             let guard = &system.guards[*guard];
@@ -436,6 +437,7 @@ impl<'a> Stepper<'a> {
             }
             reads.extend(&guard.reads);
         }
+
         let mut store = state.store.clone();
         let mut writes: &[NameId] = &[];
         if let Some(action) = edge.action {
@@ -446,17 +448,20 @@ impl<'a> Stepper<'a> {
             reads.extend(&action.reads);
             writes = &action.writes;
         }
+
         let kind = system.agents[agent];
         for tuple in system.tuples_of(kind, writes.iter().copied()) {
             store.renew(system, agent, tuple);
             store.set_propagates(system, agent, tuple, true);
         }
+
         if self.rules.semantics == Semantics::Sliver {
             reads.retain(|name| !writes.contains(name));
         }
         for tuple in system.tuples_of(kind, reads) {
             store.set_confirms(system, agent, tuple, true);
         }
+
         if self.rules.schedule != Schedule::Free {
             store.turn = (agent.index() + 1) % system.agents.len();
         }
@@ -485,6 +490,7 @@ impl<'a> Stepper<'a> {
                         let Some(value) = evaluator.value(value, choices)? else { return Ok(false) };
                         assigned.push((place, value));
                     }
+
                     for (place, value) in assigned {
                         match place {
                             Assigned::Cell(cell) => {
@@ -495,6 +501,7 @@ impl<'a> Stepper<'a> {
                         }
                     }
                 }
+
                 Statement::Pick { local, count, kind, condition } => {
                     let mut evaluator = Evaluator::new(self.system, cells, self.rules.width);
                     (evaluator.first, evaluator.locals) = (Some(agent), &locals);
@@ -503,6 +510,7 @@ impl<'a> Stepper<'a> {
                     if candidates.len() < *count {
                         return Ok(false);
                     }
+
                     for local in &mut locals[*local..local + count] {
                         let picked = candidates.remove(choices.choose(candidates.len() as u64) as usize);
                         *local = i64::try_from(picked.index()).ok();

@@ -116,8 +116,10 @@ fn lower_system(
     if !is_error_free(diagnostics) {
         return None;
     }
+
     let links = links(file, &system, diagnostics);
     let behaviors = process::behaviors(file, &system, diagnostics);
+
     let mut assumptions = Vec::new();
     let mut properties = Vec::new();
     let mut property_names = Vec::new();
@@ -136,10 +138,12 @@ fn lower_system(
             Section::System(_) | Section::Stigmergy(_) | Section::Agent(_) => {}
         }
     }
+
     names::duplicates("property", property_names, diagnostics);
     if !is_error_free(diagnostics) {
         return None;
     }
+
     for (stigmergy, link) in system.stigmergies.iter_mut().zip(links) {
         stigmergy.link = link;
     }

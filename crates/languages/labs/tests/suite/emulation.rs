@@ -224,6 +224,7 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
     let mut fixpoints: Vec<(String, String, usize)> = Vec::new();
     let mut arities: Vec<(String, usize)> = Vec::new();
     let mut open: Vec<&str> = Vec::new();
+
     let count = |from: usize| {
         if words[from] != "(" {
             return 0;
@@ -243,6 +244,7 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
         }
         commas + 1
     };
+
     for (at, word) in words.iter().enumerate() {
         match word.as_str() {
             "(" => open.push(")"),
@@ -261,6 +263,7 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
             _ => {}
         }
     }
+
     assert_eq!(open, Vec::<&str>::new());
     fixpoints
 }

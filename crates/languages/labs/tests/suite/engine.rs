@@ -201,14 +201,17 @@ fn assert_simulates(what: &str, system: &System, engine: &Engine<'_>, rules: Rul
     let is_of_runs =
         |property: &&Property| !matches!(property.modality, Modality::Fairly | Modality::FairlyInfinite);
     let properties: Vec<Property> = system.properties.iter().filter(is_of_runs).cloned().collect();
+
     let simulator = match engine.simulator(&properties, 20, seed, &Budget::unlimited()) {
         Ok(simulator) => simulator,
         Err(error) => panic!("{what}: {error}"),
     };
+
     for number in 0..3 {
         let judged = simulator.judge(number).unwrap_or_else(|error| panic!("{what}: {error}"));
         let (evidence, end) = simulator.record(number, 20).unwrap_or_else(|error| panic!("{what}: {error}"));
         assert_eq!((evidence.steps.len() as u64, &end), (judged.steps + 1, &judged.end), "{what}");
+
         let (mut stepper, states) = replay(what, system, rules, &evidence);
         let last = states.last().expect("states");
         match end {
@@ -221,6 +224,7 @@ fn assert_simulates(what: &str, system: &System, engine: &Engine<'_>, rules: Rul
             End::Bound => assert_eq!(judged.steps, 20, "{what}"),
             End::Fault(..) => assert!(evidence.fault.is_some(), "{what}"),
         }
+
         let stores: Vec<_> = evidence.steps.iter().map(|step| &step.store.cells).collect();
         for (at, property) in properties.iter().enumerate() {
             let holds = stores.iter().map(|cells| holds_in(system, &property.formula, cells, &rules));

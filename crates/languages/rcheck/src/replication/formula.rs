@@ -313,6 +313,7 @@ impl Formula {
             Ok(formula) => return Ok(vec![Case { subjects: Vec::new(), formula }]),
             Err(error) => error,
         };
+
         let cases: Vec<Case> = match self {
             Formula::Or(operands) => {
                 operands.iter().map(|operand| operand.cases(span)).flatten_ok().try_collect()?
@@ -326,6 +327,7 @@ impl Formula {
                     .map(Case::conjunction)
                     .try_collect()?
             }
+
             Formula::Next(inner) => inner
                 .cases(span)?
                 .into_iter()
@@ -341,6 +343,7 @@ impl Formula {
                     })
                     .collect()
             }
+
             Formula::Exists(member, body) => {
                 let mut cases = body.cases(span)?;
                 cases.iter_mut().for_each(|case| case.subjects.insert(0, member.clone()));
@@ -348,6 +351,7 @@ impl Formula {
             }
             Formula::Literal(..) | Formula::Release(_) | Formula::Forall(..) => return Err(unsupported),
         };
+
         if cases.len() > MAX_CASES { Err(Problem::TooLarge.at(span)) } else { Ok(cases) }
     }
 

@@ -134,6 +134,7 @@ impl Layout {
         if let Some((_, span)) = named.find(|(id, _)| types.contains(&system.instances[*id].agent)) {
             return Err(Problem::NamedInstance.at(span));
         }
+
         let mut names = Names::new();
         let mut layout = Layout {
             system: system.clone(),
@@ -147,6 +148,7 @@ impl Layout {
             channels: Enumeration::new(&mut names, "channel", &system.channels),
             names,
         };
+
         let groups = types.iter().flat_map(|agent| groups(system, *agent)).collect_vec();
         for (id, declaration) in system.instances.indices().zip_eq(file.instances()) {
             let unit = match groups.iter().find(|group| group.contains(&id)) {
@@ -155,6 +157,7 @@ impl Layout {
             };
             layout.unit_of.push(unit);
         }
+
         let agents = file.agents().collect_vec();
         for unit in layout.units.indices() {
             let instance = &system.instances[layout.units[unit].instances[0]];
@@ -166,6 +169,7 @@ impl Layout {
                 layout.units[unit].locals.push(storage);
             }
         }
+
         Ok(layout)
     }
 

@@ -150,6 +150,7 @@ impl<'a> Translator<'a> {
         ty: Type,
     ) -> Result<Value, Problem> {
         self.spend(1)?;
+
         Ok(match term {
             Term::Constant(id) if ty == Type::Location => {
                 Value::Agent(scope.instance(InstanceId::new(*id as usize)))
@@ -164,6 +165,7 @@ impl<'a> Translator<'a> {
                 }
                 value
             }
+
             Term::Not(inner) => Value::truth(not(self.condition(scope, inner)?)),
             Term::All(operands) => Value::truth(all(self.conditions(scope, operands)?)),
             Term::Any(operands) => Value::truth(any(self.conditions(scope, operands)?)),
@@ -176,6 +178,7 @@ impl<'a> Translator<'a> {
             Term::Compare(comparison, left, right) => {
                 Value::truth(self.comparison(scope, *comparison, left, right)?)
             }
+
             Term::Negative(inner) => arithmetic(
                 Arithmetic::Subtract,
                 self.layout.constant(Type::Int, 0),

@@ -17,6 +17,7 @@ pub(crate) fn model(layout: &Layout, behavior: &Behavior, monitor: &Monitor) -> 
         lines.push(format!("type {} = {{{}}};", declared.name, declared.values.join(", ")));
     }
     lines.push(format!("type Location = {{{}}};", layout.units.iter().map(|unit| &unit.tag).join(", ")));
+
     let added = |unit| {
         monitor.variables.iter().filter(move |(owner, _)| *owner == unit).map(|(_, text)| text.clone())
     };
@@ -31,6 +32,7 @@ pub(crate) fn model(layout: &Layout, behavior: &Behavior, monitor: &Monitor) -> 
         }
     }
     lines.extend(added(None));
+
     lines.push(format!(
         "system {};",
         layout.groups().map(|(_, group)| format!("many {}", group.name)).join(", ")
@@ -42,6 +44,7 @@ pub(crate) fn model(layout: &Layout, behavior: &Behavior, monitor: &Monitor) -> 
             .filter(|condition| **condition != TRUE)
             .map(|condition| format!("init {condition};")),
     );
+
     for (position, action) in behavior.actions.iter().enumerate() {
         let update = monitor.updates.get(position).map_or("", String::as_str);
         lines.push(format!(
@@ -52,6 +55,7 @@ pub(crate) fn model(layout: &Layout, behavior: &Behavior, monitor: &Monitor) -> 
             action.block
         ));
     }
+
     lines.extend_from_slice(&monitor.properties);
     let obligations = monitor.safety.iter().chain(&monitor.liveness).cloned().collect();
     Translation { text: lines.join("\n") + "\n", obligations, labels: monitor.labels.clone() }

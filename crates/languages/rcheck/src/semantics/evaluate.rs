@@ -44,6 +44,7 @@ pub(crate) fn evaluate<A: Copy>(
         Term::Atom(found) => atom(*found)?,
         Term::Not(inner) => 1 - evaluate(inner, atom)?,
         Term::Negative(inner) => evaluate(inner, atom)?.checked_neg().ok_or(NoValue::Overflow)?,
+
         Term::All(all) => {
             for operand in all {
                 if evaluate(operand, atom)? == 0 {
@@ -60,6 +61,7 @@ pub(crate) fn evaluate<A: Copy>(
             }
             0
         }
+
         Term::Implies(left, right) => {
             if evaluate(left, atom)? == 0 {
                 return Ok(1);
@@ -67,6 +69,7 @@ pub(crate) fn evaluate<A: Copy>(
             evaluate(right, atom)?
         }
         Term::Iff(left, right) => i64::from(evaluate(left, atom)? == evaluate(right, atom)?),
+
         Term::Compare(comparison, left, right) => {
             let left = evaluate(left, atom)?;
             let right = evaluate(right, atom)?;
@@ -79,6 +82,7 @@ pub(crate) fn evaluate<A: Copy>(
                 Comparison::AtLeast => left >= right,
             })
         }
+
         Term::Compute(operation, left, right) => {
             let left = evaluate(left, atom)?;
             let right = evaluate(right, atom)?;

@@ -31,9 +31,11 @@ pub(crate) fn explore(
 ) -> Result<(), Failure> {
     let core = &model.core;
     let mut instances = selected.all(&model.core.system, model.subject().signature([]));
+
     while let Some(next) = instances.next(budget).transpose() {
         let start = Instant::now();
         budget.progress.enter(Phase::Exploring);
+
         let space = match next {
             Ok(unfolded) if model.subject().excludes(&unfolded, budget) => continue,
             Ok(unfolded) => {
@@ -55,6 +57,7 @@ pub(crate) fn explore(
                     counting::of_triples(&triples(model, &unfolded, budget)?, options, budget)
                 })?
             }
+
             Err(limit) if model.protocol.has_value_sorts() => {
                 unexplored(selected.scope(&core.system, &core.settings), limit, options, budget)
             }
@@ -63,6 +66,7 @@ pub(crate) fn explore(
                 unexplored(Scope::new(extent, &core.settings), limit, options, budget)
             }
         };
+
         let is_incomplete = space.incomplete.is_some();
         each(StateSpace { elapsed: start.elapsed(), ..space });
         if is_incomplete {
@@ -108,6 +112,7 @@ fn state_space(
     limits: &Limits<'_>,
 ) -> StateSpace {
     let found = encoded.search(&[], reduction(options), limits);
+
     let ended = if scope.bounds.is_empty() {
         "terminated-states"
     } else {
@@ -117,6 +122,7 @@ fn state_space(
     let counts = counts.into_iter().filter(|(_, count)| *count > 0);
     let mut details: Vec<_> =
         counts.map(|(key, count)| Detail::new(key, count.to_string()).with_value(count)).collect();
+
     if let Some(mut detail) = symmetry_detail(encoded.net, &found.families) {
         if found.is_partially_reduced {
             detail.key = "partial-symmetry";
@@ -127,11 +133,13 @@ fn state_space(
     if encoded.is_interned() && options.reduction == Some("all") {
         details.push(Detail::new("reduction", "not available for numbers this large"));
     }
+
     details.push(Detail::verbose("bits-per-state", found.bits.to_string()).with_value(found.bits));
     if let Some(bytes) = found.peak_bytes {
         let bytes = bytes as f64 / found.states.max(1) as f64;
         details.push(Detail::verbose("bytes-per-state", format!("{bytes:.1}")).with_value(bytes));
     }
+
     StateSpace {
         scope,
         states: found.states.to_string(),

@@ -54,11 +54,13 @@ pub(crate) fn list(
         let details = vec![size.unwrap_or_else(|| net_detail(system, net))];
         ListedInstance { instance: print_term(system, tree), size: sizes::total(system, tree), details }
     };
+
     let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
         several @ (Selected::Alike(_) | Selected::Bounded(_)) => {
             return Ok(enumerated(system, &several, limit, entry, budget));
         }
+
         Selected::One(instance) => {
             let mut listed = entry(&instance.tree, &instance.net);
             let data = protocol
@@ -70,6 +72,7 @@ pub(crate) fn list(
             return Ok(Instances { counts: vec![count], listed: vec![listed], incomplete });
         }
     };
+
     let mut listed = Vec::new();
     let (counts, end) = census(system, sizes, budget, |tree| {
         if listed.len() < limit {
@@ -77,6 +80,7 @@ pub(crate) fn list(
         }
         Ok(())
     });
+
     Ok(Instances {
         counts: counts.iter().map(count).collect(),
         listed,

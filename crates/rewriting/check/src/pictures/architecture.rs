@@ -56,6 +56,7 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
             .map(|rows| rows.slots.len())
             .sum(),
     )?;
+
     let mut table = Table::new(&diagram)?;
     let sizes: Vec<Point> = diagram.boxes.iter().map(|item| diagram.box_size(item)).collect();
     let placement = match &mut table {
@@ -65,6 +66,7 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
         None if diagram.wires.is_empty() => Placement::grid(&diagram, &sizes),
         _ => Placement::new(&diagram, sizes),
     };
+
     let mut canvas = Canvas::default();
     let mut labels = draw_wires(&mut canvas, &diagram, &placement);
     for (item, &area) in diagram.boxes.iter().zip(&placement.areas) {
@@ -74,15 +76,18 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     labels.draw(&mut canvas);
     let arrows = Arrows::new(&diagram);
     arrows.draw(&mut canvas, &areas, labels.next_layer(), view.is_animated);
+
     if let Some(table) = &table {
         table.draw(&mut canvas);
     }
+
     legend::draw(&mut canvas, &diagram, table.as_ref(), &arrows);
     if let omitted @ 1.. = diagram.boxes.iter().map(|item| item.omitted.len()).sum() {
         canvas
             .note(&format!("{} that repeat their neighbors are omitted", plural(omitted, "component")), 16.0);
     }
     canvas.caption(&view.caption, !view.marked.is_empty());
+
     let size = plural(scene.net.components().len(), "component");
     Ok(canvas.finish(&format!("{}: an instance with {size}", scene.system.name())))
 }

@@ -174,6 +174,7 @@ pub(super) fn draw_proof(
     budget: &Budget,
 ) -> Result<String, Failure> {
     const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
+
     let result = required_result(about)?;
     let name = &result.property.name;
     let (Some(proof), Verdict::Proved) = (SetProof::of(model, result), result.verdict()) else {
@@ -181,16 +182,19 @@ pub(super) fn draw_proof(
             format!("`{name}` is not a safety property that is proved for all sizes by sets of states");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
+
     let system = proof.subject().system;
     let explained = proof.explained(budget).map_err(|reason| undrawable(reason, HELP))?;
     let families = &explained.sets;
     let lifted = scene.map(|scene| proof.lift(scene.net, budget)).transpose()?;
     let net = lifted.as_ref().unwrap_or(&explained.net);
+
     let members = |number: usize| {
         let family = &families[number - 1];
         let all = family.members(system, net).into_iter();
         all.map(|weights| Member { number, family, weights }).collect_vec()
     };
+
     let mut numbers = (1, 1);
     match about.set {
         Some("all") => {
@@ -203,6 +207,7 @@ pub(super) fn draw_proof(
         Some(text) => numbers = parse_numbers(text)?,
         None => {}
     }
+
     let (number, nth) = numbers;
     if number > families.len() {
         let count = plural(families.len(), "invariant");
@@ -211,6 +216,7 @@ pub(super) fn draw_proof(
             HELP,
         ));
     }
+
     let members = members(number);
     let Some(member) = members.get(nth - 1..nth) else {
         let count = plural(members.len(), "member");

@@ -44,6 +44,7 @@ pub(crate) fn draw(
             "`--why` explains the result as text",
         )),
         "architecture" if about.trace.is_none() && !about.properties.is_empty() => Err(needs_trace()),
+
         "paths" | "proof" if model.selected.is_none() => {
             pictures::draw_scene(picture, model, None, None, about, budget)
         }
@@ -52,6 +53,7 @@ pub(crate) fn draw(
             let scene = Scene::new(&model.core.system, instance.net, &marking);
             pictures::draw_scene(picture, model, Some(scene), None, about, budget)
         }),
+
         "architecture" | "tree" | "paths" => model.with_instance(budget, |instance| {
             let trace = if picture == "tree" { None } else { about.trace };
             let valuation = Valuation::new(instance, &About { trace, ..*about })?;
@@ -63,6 +65,7 @@ pub(crate) fn draw(
             let scene = Scene { valuation: Some(&valuation), ..Scene::new(system, &net, &marking) };
             pictures::draw_scene(picture, model, Some(scene), None, about, budget)
         }),
+
         _ => {
             automata::check_name(picture)?;
             let protocol = &*model.protocol;
@@ -76,6 +79,7 @@ pub(crate) fn draw(
             let lists = lists.into_iter().filter(|(_, notes)| !notes.is_empty());
             let lists =
                 lists.map(|(name, notes)| Automaton { name: name.to_owned(), notes, ..Automaton::default() });
+
             let types = system.types.indices().map(|id| automaton(model, id, about.as_dot));
             let all = types.chain(lists).collect_vec();
             Ok(automata::draw(&format!("{}: component types", system.name()), &all, about.as_dot)?)
@@ -228,6 +232,7 @@ pub(crate) fn highlight(
 ) {
     let protocol = instance.protocol;
     let net = instance.net;
+
     let mut arrows: Vec<(ComponentId, &Arrow)> = step
         .moves
         .iter()
@@ -235,6 +240,7 @@ pub(crate) fn highlight(
             (participant.component, &protocol.port_transitions[*transition].arrow)
         })
         .collect();
+
     let handle = match step.origin {
         Origin::Interaction(id) => {
             let interaction = &instance.interactions[id];
@@ -254,11 +260,13 @@ pub(crate) fn highlight(
             components.first().copied().map(component_key).or(has_shared.then(|| pictures::SHARED.to_owned()))
         }
     };
+
     let edges = arrows.into_iter().filter_map(|(component, arrow)| {
         let value = state[instance.state_slot(component)?];
         let from = protocol.states[arrow.owner].as_ref()?.values.iter().position(|other| *other == value)?;
         Some(key::edge(arrow.owner.index(), from, arrow.to.map_or(from, Idx::index)))
     });
+
     event.handles = handle.into_iter().chain(edges).unique().collect();
     event.keys =
         event.handles.iter().cloned().chain(components.iter().copied().map(component_key)).unique().collect();

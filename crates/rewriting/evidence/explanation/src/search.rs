@@ -231,6 +231,7 @@ impl<'a> Search<'a> {
         let parts = |search: &mut Self, parts: &[ErrorFormula]| -> Option<Vec<Lit>> {
             parts.iter().map(|part| search.formula(part)).collect()
         };
+
         Some(match formula {
             ErrorFormula::Deadlock => {
                 let mut open = Vec::new();
@@ -244,6 +245,7 @@ impl<'a> Search<'a> {
                 let can_move = self.some_enabled()?;
                 self.all(&[is_open, !can_move])
             }
+
             ErrorFormula::Count(count) => {
                 let most = i64::try_from(count.bound).unwrap_or(i64::MAX).saturating_add(1);
                 let weight = |id: ComponentId, state: StateId| {
@@ -261,6 +263,7 @@ impl<'a> Search<'a> {
                 }
                 holds
             }
+
             ErrorFormula::Pattern(group) => {
                 let mut found = Vec::new();
                 for pattern in net.patterns().iter().filter(|pattern| pattern.group == *group) {
@@ -270,6 +273,7 @@ impl<'a> Search<'a> {
                 }
                 self.any(&found)
             }
+
             ErrorFormula::Structure(formula) => self.ground(&ground(system, net, formula)?),
             ErrorFormula::Not(inner) => !self.formula(inner)?,
             ErrorFormula::And(all) => {

@@ -95,6 +95,7 @@ pub(crate) fn system(
             patterns: Vec::new(),
         })
         .collect();
+
     System {
         bounded: Vec::new(),
         computed_starts: Vec::new(),
@@ -133,8 +134,10 @@ pub(crate) fn token_ring() -> System {
     let busy = 1;
     let out = 0;
     let inn = 1;
+
     let node =
         component("Node", &["idle", "busy"], &[idle], &[(busy, Some(out), idle), (idle, Some(inn), busy)]);
+
     let mut system = system(
         vec![node],
         &["out", "in"],
@@ -163,6 +166,7 @@ pub(crate) fn token_ring() -> System {
             },
         ],
     );
+
     let busy = || vec![(TypeId::new(0), StateId::new(busy))];
     system.rules[RuleId::new(0)].patterns = vec![Pattern {
         group: PatternGroupId::new(0),

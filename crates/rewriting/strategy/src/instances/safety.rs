@@ -325,17 +325,20 @@ pub fn lift(
     let Some((first, _)) = run.positions.first() else {
         return Ok(Err(Bug::new("the counterexample is empty")));
     };
+
     let mut found = Counterexample { initial: system.state(interpreter, first), steps: Vec::new() };
     match interpreter.is_initial(&found.initial) {
         Ok(true) => {}
         Err(semantics::Halt::Stopped(stop)) => return Err(stop),
         _ => return Ok(Err(Bug::new("the counterexample does not begin in an initial state"))),
     }
+
     let closing = if let paramcheck_temporal::system::End::Loop(from) = run.end {
         run.positions.get(from)
     } else {
         None
     };
+
     let mut state = found.initial.clone();
     for ((source, action), (next, _)) in run.positions.iter().zip(run.positions[1..].iter().chain(closing)) {
         let Some(action) = action else { continue };
@@ -343,6 +346,7 @@ pub fn lift(
         let next = system.state(interpreter, next);
         let wanted = system.key(interpreter, &next);
         let is_next = |target: &State| system.key(interpreter, target) == wanted;
+
         let mut steps = interpreter.steps_toward(&state, &interpreter.known(&state), &next)?.into_iter();
         let is_alike = |step: &Step| {
             step.origin == command.origin && step.components(interpreter.instance) == command.arguments
@@ -353,12 +357,14 @@ pub fn lift(
                 found.steps.len() + 1
             ))));
         };
+
         found.steps.push(step);
         if is_crowded(&interpreter.known(found.last())) {
             found = renumbered(interpreter, found);
         }
         state = found.last().clone();
     }
+
     Ok(Ok(renumbered(interpreter, found)))
 }
 

@@ -60,6 +60,7 @@ fn markings(net: &Net) -> impl Iterator<Item = Marking> {
 fn the_engine_finds_weights_exactly_where_there_are_some() {
     let mut proved = 0;
     let mut open = 0;
+
     for seed in seeds(30, 30) {
         let Some((text, system)) = random::system(seed) else { continue };
         for (kind, error) in [LINEAR, InvariantKind::Modulo(3)]
@@ -70,6 +71,7 @@ fn the_engine_finds_weights_exactly_where_there_are_some() {
             let only = InvariantChoice::only([kind]);
             let outcome =
                 Direct::new(&system).decide(&error, &only, &mut NoExplorer, &support::small_budget());
+
             match outcome {
                 Outcome::Proved { .. } => {
                     for net in
@@ -86,6 +88,7 @@ fn the_engine_finds_weights_exactly_where_there_are_some() {
                         }
                     }
                 }
+
                 Outcome::PotentialCounterexample { tree, marking, .. } => {
                     let net = unfold(&system, &tree);
                     let marking = from_tree(&net, &marking).expect("a marking");
@@ -98,6 +101,7 @@ fn the_engine_finds_weights_exactly_where_there_are_some() {
             }
         }
     }
+
     assert_enough!(proved > 20 && open > 50, "{proved} and {open}");
 }
 
@@ -170,6 +174,7 @@ fn a_proof_that_needs_weights() {
 fn clauses_only_add_proofs() {
     let mut proved = 0;
     let mut more = 0;
+
     for seed in seeds(25, 25) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
@@ -180,12 +185,14 @@ fn clauses_only_add_proofs() {
                 brief_verdict(&system, &error, &invariants, &case)
             });
             let [Some(with), Some(without)] = verdicts else { continue };
+
             let has_used_clauses = match &without.status {
                 Status::Proved(proof) => proof.uses_clauses(),
                 Status::Unknown(_) => without.has_tried_clauses,
                 Status::Violated(_) => false,
             };
             assert!(!has_used_clauses, "{case}");
+
             match (without.status, with.status) {
                 (Status::Proved(_), with) => {
                     proved += 1;
@@ -209,5 +216,6 @@ fn clauses_only_add_proofs() {
             }
         }
     }
+
     assert_enough!(proved > 5 && more > 2, "{proved} and {more}");
 }

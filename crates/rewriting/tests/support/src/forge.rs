@@ -271,6 +271,7 @@ impl Edit {
             Edit::Header("system") => corrupted.system.push('x'),
             Edit::Header("error") => corrupted.error.push('x'),
             Edit::Header(_) => corrupted.formula.push('x'),
+
             Edit::RemoveConfiguration(position) => {
                 corrupted.proof.configurations.remove(position);
             }
@@ -290,6 +291,7 @@ impl Edit {
             Edit::ChangeError(position, error) => {
                 corrupted.proof.configurations[position].error = error;
             }
+
             Edit::ToggleInSet(position, parameter, state) => {
                 let part = &mut corrupted.proof.sets[position].parameters[parameter];
                 toggle(system, &part.component, &mut part.states, &mut part.weights, &state);
@@ -310,6 +312,7 @@ impl Edit {
                 set.kind = kind.to_owned();
                 set.parameters.iter_mut().for_each(|part| reweigh(kind, &part.states, &mut part.weights));
             }
+
             Edit::RemoveSet(position) => {
                 let proof = &mut corrupted.proof;
                 proof.sets.remove(position);
@@ -319,6 +322,7 @@ impl Edit {
                     later.for_each(|claim| claim.set -= 1);
                 }
             }
+
             Edit::RemovePart(position) => {
                 corrupted.proof.parts.remove(position);
             }
@@ -332,6 +336,7 @@ impl Edit {
                 reweigh(kind, &part.states, &mut part.weights);
             }
         }
+
         corrupted
     }
 }

@@ -72,10 +72,12 @@ fn structure() -> Structure {
     for label in ["tau", "divide", "swap", "left", "right", "reset", "go??/\"%s\\", "done */"] {
         structure.labels.push(label.to_owned());
     }
+
     structure.agents = vec![
         Agent { name: "divider".to_owned(), counter: counter(0) },
         Agent { name: "forker".to_owned(), counter: counter(1) },
     ];
+
     let counters = [
         ("divider", 0, vec![place("ready", &[1, 2], false), place("rest */ /* ??/", &[2], true)], 0),
         (
@@ -112,10 +114,12 @@ fn structure() -> Structure {
             initial: location(initial),
         });
     }
+
     let limits = [("x", -7, 9, vec![-7, 3, 4]), ("y", -2, 5, (-2..=5).collect()), ("z", 0, 1, vec![0])];
     for (name, least, greatest, initial) in limits {
         structure.variables.push(Variable::shared(name.to_owned(), (least, greatest), initial));
     }
+
     let defined = binary(Operator::Less, number(0), binary(Operator::Divide, variable(0), variable(1)));
     let guarded = or(
         binary(Operator::Equal, variable(1), number(0)),
@@ -179,6 +183,7 @@ fn structure() -> Structure {
         ),
         triple(7, &[1], &[(1, 11), (2, 20)], &[(2, 0)], Expression::TRUE, vec![]),
     ];
+
     for triple in triples {
         structure.triples.push(triple);
     }

@@ -35,6 +35,7 @@ pub(crate) fn project(
     let Terms { mut arena, constants, root, .. } = terms;
     let mut peers = IndexVec::new();
     let mut system_root = root;
+
     if language == Language::Chor {
         if let Some(first) = reach.peers.get(MAX_PEERS) {
             let message = format!("more than {MAX_PEERS} peers");
@@ -46,6 +47,7 @@ pub(crate) fn project(
             ));
             return None;
         }
+
         if reach.peers.is_empty() {
             let message = "the choreography has no peers";
             report.push(
@@ -54,18 +56,21 @@ pub(crate) fn project(
             );
             return None;
         }
+
         let seen = projections(&mut arena, &constants, root);
         for (position, name) in reach.peers.iter().enumerate() {
             let projection = seen.get(&PeerId::new(position)).copied();
             let projection = projection.unwrap_or_else(|| skip(&mut arena));
             peers.push(Peer { name: name.text.clone(), projection });
         }
+
         let rendezvous = intern(&mut arena.synchronizations, Synchronization::Rendezvous);
         let operands = peers.iter().map(|peer: &Peer| peer.projection).collect();
         system_root = arena.term(Term::Parallel(rendezvous, operands));
     } else {
         peers = reach.peers.iter().map(|name| Peer { name: name.text.clone(), projection: root }).collect();
     }
+
     Some(System {
         language,
         labels: arena.labels.into_iter().collect(),

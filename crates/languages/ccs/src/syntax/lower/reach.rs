@@ -44,6 +44,7 @@ impl<'a> Scope<'a> {
             system: systems(model).map(|system| &system.body).chain(compared(model)).next(),
             end: end(model),
         };
+
         for item in &model.items {
             if let Item::Set(set) = item
                 && let Some(first) = scope.sets.insert(&set.name.text, set)
@@ -53,6 +54,7 @@ impl<'a> Scope<'a> {
                     Diagnostic::new(&codes::DUPLICATE_DEFINITION, message, set.name.span, "redefined here");
                 report.push(error.label(first.name.span, "first defined here"));
             }
+
             let Item::Definition(definition) = item else { continue };
             let name = &definition.name;
             if let Some(first) = scope.find(&name.text) {
@@ -72,6 +74,7 @@ impl<'a> Scope<'a> {
             scope.by_name.insert(&name.text, scope.definitions.len());
             scope.definitions.push(definition);
         }
+
         for second in systems(model).skip(1) {
             let first = systems(model).next().map_or(second.span, |first| first.span);
             report.push(
@@ -80,6 +83,7 @@ impl<'a> Scope<'a> {
                     .help("compose them in parallel in a single `system`, or move each to its own file"),
             );
         }
+
         scope
     }
 

@@ -25,11 +25,13 @@ pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
     let cycles = Cycles::of(terms, terms.references.iter());
     let within: Vec<&Reference> =
         terms.references.iter().filter(|reference| cycles.contains(reference)).collect();
+
     let mut is_reported = vec![false; terms.constants.len()];
     let mut once = |reference: &Reference| {
         let component = cycles.component[reference.to.index()] as usize;
         !std::mem::replace(&mut is_reported[component], true)
     };
+
     if language == Language::Chor {
         for reference in within.iter().filter(|reference| once(reference)) {
             let help = "use a loop, `*(P)`, to repeat part of a choreography";
@@ -44,6 +46,7 @@ pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
         }
         return;
     }
+
     for reference in &within {
         let Some((construct, span)) = reference.context.construct else { continue };
         if !once(reference) {
@@ -52,12 +55,14 @@ pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
         let (code, what, label, help) = named(construct);
         report.push(diagnostic(terms, &cycles, reference, code, what, help).label(span, label));
     }
+
     let has_terminated = terminated(&terms.arena.terms.iter().cloned().collect(), &terms.constants);
     let mut is_passed = vec![false; terms.guards.len()];
     for (position, guard) in terms.guards.iter().enumerate() {
         is_passed[position] =
             has_terminated[guard.left] && guard.before.is_none_or(|before| is_passed[before]);
     }
+
     let is_unguarded = |reference: &&Reference| {
         let context = reference.context;
         !context.is_prefixed && context.guard.is_none_or(|guard| is_passed[guard])

@@ -99,6 +99,7 @@ pub(crate) fn lower(
         .enumerate()
         .map(|(id, position)| (scope.definitions[*position].name.text.as_str(), ConstantId::new(id)))
         .collect();
+
     let mut lowering = Lowering {
         terms: Terms {
             arena: Arena::new(),
@@ -115,13 +116,16 @@ pub(crate) fn lower(
         is_chor: language == Language::Chor,
         report,
     };
+
     lowering.terms.arena.term(Term::Nil);
     for peer in peers {
         lowering.terms.peers.insert(peer.text.clone());
     }
+
     for root in roots.iter().rev() {
         lowering.terms.root = lowering.process(root, Context::default());
     }
+
     for (id, position) in positions.iter().enumerate() {
         let definition = scope.definitions[*position];
         lowering.from = Some(ConstantId::new(id));

@@ -87,6 +87,7 @@ impl<'a> UnusedActions<'a, '_> {
         match &process.kind {
             ProcessKind::Nil | ProcessKind::Constant(_) | ProcessKind::Action(_) => {}
             ProcessKind::Prefix(_, inside) | ProcessKind::Loop(inside) => self.process(inside),
+
             ProcessKind::Postfix(inside, operators) => {
                 self.process(inside);
                 for operator in operators {
@@ -108,6 +109,7 @@ impl<'a> UnusedActions<'a, '_> {
                     }
                 }
             }
+
             ProcessKind::Sequence(parts) | ProcessKind::Choice(parts) => {
                 for part in parts {
                     self.process(part);

@@ -117,6 +117,7 @@ fn start<'a>(
     let operand = |rest: Input<'a>, kind| {
         Ok((rest, Start::Operand(Process { kind, span: rest.span_from(input.peek().span) })))
     };
+
     let open = |at: Input<'a>, kind: fn(Process) -> ProcessKind| {
         if pending.parentheses() >= MAX_DEPTH {
             let help = "move inner processes into separate definitions";
@@ -125,7 +126,9 @@ fn start<'a>(
         let close = move |inner, span| Process { kind: kind(inner), span };
         Ok((at.advance(), Start::Open(Unclosed::Fail, Box::new(close))))
     };
+
     let foreign = |message, help| input.fail(input.diagnose(&codes::OTHER_LANGUAGE, message, "").help(help));
+
     match input.kind() {
         _ if at_action(input) && input.is_chor() => {
             let (rest, action) = chor_action(input)?;
@@ -140,11 +143,13 @@ fn start<'a>(
             input.fail(capital_action(input, "choreographies").help("actions start with a lowercase letter"))
         }
         TokenKind::Name => operand(input.advance(), ProcessKind::Constant(input.word().to_owned())),
+
         TokenKind::Number if input.is_chor() => foreign(
             "choreographies have no `0`",
             "write `tau` for an invisible step; a choreography needs no `0` at its end",
         ),
         TokenKind::Number if input.word() == "0" => operand(input.advance(), ProcessKind::Nil),
+
         TokenKind::Symbol(Symbol::Star) if input.is_chor() => {
             let inside = input.advance();
             if inside.at(Symbol::LeftParen) {
@@ -154,11 +159,13 @@ fn start<'a>(
             let diagnostic = inside.diagnose(&codes::UNEXPECTED, message, "expected `(`");
             inside.fail(diagnostic.help("a loop is written `*(P)`"))
         }
+
         TokenKind::Symbol(Symbol::Tilde) => input.fail(
             input.mismatch(&codes::UNEXPECTED, "a process").help("the co-action of `a` is written `'a`"),
         ),
         TokenKind::Symbol(Symbol::Star) => foreign("CCS has no loop", "use recursion instead: `P = a.P;`"),
         TokenKind::Symbol(Symbol::LeftParen) => open(input, |inner| inner.kind),
+
         _ if input.is_chor() => input.expected("an action, a choreography or `(`"),
         _ => input.expected("a process"),
     }
@@ -397,12 +404,14 @@ fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
             format!("expected `{right}`"),
         ));
     };
+
     if input.is_chor() {
         if input.at(Symbol::Bar) {
             wrong("||");
         }
         return Ok((input.advance(), ParallelOperator::Interleave));
     }
+
     if input.at(Symbol::DoubleBar) {
         let after = input.advance();
         if after.at(Symbol::Bar) && after.peek().span.start == span.end {
@@ -414,9 +423,11 @@ fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
         wrong("|");
         return Ok((input.advance(), ParallelOperator::Synchronize));
     }
+
     if !input.is_ahead(1, Symbol::LeftBracket) {
         return Ok((input.advance(), ParallelOperator::Synchronize));
     }
+
     let input = input.advance();
     let open = input.peek().span;
     let (input, set) = list(input.advance(), open, Symbol::RightBracket, action)?;

@@ -121,11 +121,13 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
                 .help("choreographies (`a@x`, `a@[x, y]`) belong in files with the extension .chor"),
         );
     }
+
     let input = input.advance();
     if !input.at(Symbol::LeftBracket) {
         let (input, peer) = lowercase_name(input, "a peer")?;
         return Ok((input, Place::At(peer)));
     }
+
     let open = input.peek().span;
     let (input, first) = lowercase_name(input.advance(), "a peer")?;
     if !input.at(Symbol::Comma) {
@@ -139,6 +141,7 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
                 .help("write `a@[x, y]` for a communication, or `a@x` for a local action"),
         );
     }
+
     let (input, second) = lowercase_name(input.advance(), "a peer")?;
     if input.at(Symbol::Comma) {
         return input.fail(
@@ -151,6 +154,7 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
             .help("use a sequence of communications: `a@[x, y]; a@[x, z]`"),
         );
     }
+
     let (input, ()) = input.close(open, Symbol::RightBracket)?;
     Ok((input, Place::Between(first, second)))
 }

@@ -22,10 +22,12 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     {
         return declaration(input).map(|(rest, item)| (rest, Some(item)));
     }
+
     if input.is_ahead(1, Symbol::Equal) && input.begins_item() {
         let (input, definition) = definition(input)?;
         return Ok((input, Some(Item::Definition(definition))));
     }
+
     if input.at_keyword(Keyword::System) {
         let start = input.peek().span;
         let (input, body) = process(input.advance())?;
@@ -33,16 +35,19 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         let (input, ()) = semicolon(input)?;
         return Ok((input, Some(Item::System(SystemItem { body, span }))));
     }
+
     if input.at_keyword(Keyword::Check) {
         let (input, check) = check(input)?;
         return Ok((input, Some(Item::Check(check))));
     }
+
     match input.kind() {
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightParen | Symbol::RightBrace | Symbol::RightBracket) => {
             input.report(input.diagnose(&codes::UNMATCHED_BRACKET, format!("unmatched {}", input.found()), "no bracket is open here"));
             Ok((input.advance(), None))
         }
+
         TokenKind::Keyword(Keyword::Always | Keyword::Eventually | Keyword::Ltl | Keyword::Deadlock) => input.fail(
             input.diagnose(&codes::MALFORMED_CHECK, format!("a property starts with `check`, not with {}", input.found()), "expected `check`")
             .help("write `check NAME = always …;`, `check NAME = eventually …;`, `check NAME = ltl …;` or `check deadlock;`"),
@@ -114,6 +119,7 @@ fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
 fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
     let start = input.peek().span;
     let input = input.advance();
+
     let is_quoted = input.at(Symbol::Quote);
     if is_quoted {
         input.report(
@@ -127,6 +133,7 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
         );
     }
     let input = if is_quoted { input.advance() } else { input };
+
     let after_name = input.advance();
     let after_name =
         if is_quoted && after_name.at(Symbol::Quote) { after_name.advance() } else { after_name };
@@ -137,6 +144,7 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
         let (input, ()) = semicolon(input)?;
         return Ok((input, CheckItem { name: Some(name), goal, span }));
     }
+
     let (input, goal) = match input.kind() {
         TokenKind::Keyword(Keyword::Deadlock | Keyword::Always | Keyword::Eventually | Keyword::Ltl) => {
             let at = input;
@@ -153,6 +161,7 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
             }
             (input, goal)
         }
+
         _ if comparison::is_next(input) => {
             let unnamed = input.diagnose(
                 &codes::MALFORMED_CHECK,
@@ -171,6 +180,7 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
         }
         _ => return input.expected("a property name or `deadlock`"),
     };
+
     let span = input.span_from(start);
     let (input, ()) = semicolon(input)?;
     Ok((input, CheckItem { name: None, goal, span }))

@@ -74,6 +74,7 @@ fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
             let (input, action) = queried(input.advance())?;
             Ok((input, Atom::Can(action)))
         }
+
         TokenKind::Keyword(Keyword::Always | Keyword::Eventually | Keyword::Ltl | Keyword::Deadlock) => input
             .fail(
                 Diagnostic::new(
@@ -86,12 +87,14 @@ fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
                     "`always`, `eventually`, `ltl` and `deadlock` may appear only at the start of a property",
                 ),
             ),
+
         _ if ["not", "never", "~"].contains(&input.word()) => input.fail(Diagnostic::new(
             &codes::WRONG_OPERATOR,
             "negation is written `!`",
             span,
             "expected `!`",
         )),
+
         TokenKind::Name | TokenKind::Symbol(Symbol::Quote) if !input.at_constant() => {
             let (_, action) = action(input)?;
             let text =

@@ -92,6 +92,7 @@ impl<'a> View<'a> {
                 let is_undefined = self.value(index).is_undefined;
                 Values::union(self.locals.iter().skip(*first).take(*count)).or_undefined(is_undefined)
             }
+
             Expr::Negative(inner) => {
                 let inner = self.value(inner);
                 self.fitted(Values::one(0).combine(&inner, |_, (low, high)| (-high, -low)))
@@ -106,11 +107,13 @@ impl<'a> View<'a> {
                 self.fitted(Values::one(0).combine(&inner, |_, one| absolute(one)))
             }
             Expr::Not(inner) => Values::between(0, 1).or_undefined(self.value(inner).is_undefined),
+
             Expr::Binary(operator, operands) => {
                 let left = self.value(&operands[0]);
                 let right = self.value(&operands[1]);
                 self.binary(*operator, &left, &right)
             }
+
             Expr::AnyOf(ends) => {
                 let from = self.value(&ends[0]);
                 let to = self.value(&ends[1]);
@@ -122,6 +125,7 @@ impl<'a> View<'a> {
                     _ => Values::none().or_undefined(is_undefined),
                 }
             }
+
             Expr::Least(operands) => {
                 let left = self.value(&operands[0]);
                 let right = self.value(&operands[1]);
@@ -132,6 +136,7 @@ impl<'a> View<'a> {
                 let right = self.value(&operands[1]);
                 left.combine(&right, |left, right| (left.0.max(right.0), left.1.max(right.1)))
             }
+
             Expr::If(parts) => {
                 let condition = self.value(&parts[0]);
                 let mut values = self.value(&parts[1]);
@@ -139,6 +144,7 @@ impl<'a> View<'a> {
                 values.is_undefined |= condition.is_undefined;
                 values
             }
+
             Expr::Foreign(..) => Values::between(low, high).or_undefined(true),
             Expr::Quantified { kind, body, .. } => self.within_quantifier(*kind, body, 1),
             Expr::Count { kind, body, .. } => {

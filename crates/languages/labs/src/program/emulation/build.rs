@@ -177,6 +177,7 @@ impl Builder<'_, '_> {
     fn acts(&mut self, pending: &[Expression]) -> Result<(), Unsupported> {
         let machine = self.machine;
         let system = machine.system;
+
         let mut able: Vec<Vec<Expression>> = vec![Vec::new(); machine.agents.len()];
         let first = self.drafts.len();
         for (id, agent) in machine.agents.enumerate() {
@@ -190,6 +191,7 @@ impl Builder<'_, '_> {
                     &mut self.definitions,
                     self.budget,
                 )?;
+
                 let mut renewed = Vec::new();
                 for position in ones(prepared.propagates as u64) {
                     let Held { tuple, copy } = agent.held[position];
@@ -197,16 +199,19 @@ impl Builder<'_, '_> {
                     let name = format!("{number}_{}", tuple.index());
                     renewed.extend(shared::renewed(copies, copy, &name, &mut self.definitions)?);
                 }
+
                 for (position, held) in agent.held.iter().enumerate() {
                     let copy = &self.shared.copies[held.tuple][held.copy];
                     let bits = [(prepared.confirms, copy.confirm), (prepared.propagates, copy.propagate)];
                     let set = bits.into_iter().filter(|(bits, _)| bits >> position & 1 == 1);
                     renewed.extend(set.filter_map(|(_, bit)| Some((bit?, TRUE))));
                 }
+
                 if let Some(turn) = self.shared.turn {
                     let next = (number + 1) % machine.agents.len();
                     renewed.push((turn, terms::number(next as i64)));
                 }
+
                 let what = self.texts.action(&self.kinds[kind].triples[triple]);
                 for branch in branches {
                     if branch.alive == FALSE && branch.fault == FALSE {
@@ -215,6 +220,7 @@ impl Builder<'_, '_> {
                     if self.drafts.len() >= MAX_CHOICES {
                         return Err(Unsupported::Choices);
                     }
+
                     let is_offered = self.counters[id].is_offered(triple);
                     able[number].push(and(is_offered, or(branch.alive.clone(), branch.fault.clone())));
                     let mut assigned = branch.assigned;
@@ -224,6 +230,7 @@ impl Builder<'_, '_> {
                     let mut exit: Vec<_> =
                         exit.map(|(at, to)| (counters.of(*at), LocationId::new(to.index()))).collect();
                     exit.sort_unstable();
+
                     self.drafts.push(Draft {
                         label: Label::Act(id),
                         agent: id,
@@ -238,6 +245,7 @@ impl Builder<'_, '_> {
                 }
             }
         }
+
         let turns = self.turns(pending, able)?;
         let is_quiet = self.is_quiet(pending);
         for draft in &mut self.drafts[first..] {

@@ -34,24 +34,28 @@ pub(super) fn sent(
     let is_confirm = matches!(message.label, Label::Confirm(..));
     let holders = &machine.tuples[tuple];
     let copies = &shared.copies[tuple];
+
     let name = format!(
         "{}_{}{}",
         holders.copies[sent].agent.index(),
         tuple.index(),
         if is_confirm { "_confirm" } else { "" }
     );
+
     let mut assigned = vec![(message.bit, FALSE)];
     let mut fault = FALSE;
     let mut older = vec![FALSE; copies.len()];
     for (other, holder) in holders.copies.enumerate().filter(|(other, _)| *other != sent) {
         let position = other.index();
         let (Some(mine), Some(theirs)) = (copies[sent].rank, copies[other].rank) else { continue };
+
         let is_older = less(variable(theirs), variable(mine));
         let may = match (is_confirm, machine.rules.semantics) {
             (false, _) => is_older.clone(),
             (true, Semantics::Paper) => TRUE,
             (true, Semantics::Sliver) => not(equal(variable(theirs), variable(mine))),
         };
+
         let link = of_store(holders.link(sent, other), cells, machine.width(), definitions)?;
         fault = or(fault, and(may.clone(), link.fault.clone()));
         let hears = definitions.named(&format!("hears_{name}_{position}"), and(may, link.is_true()))?;
@@ -59,6 +63,7 @@ pub(super) fn sent(
             true => definitions.named(&format!("takes_{name}_{position}"), and(hears.clone(), is_older))?,
             false => hears.clone(),
         };
+
         if let Some(bit) = copies[other].propagate {
             assigned.push((bit, choose(hears, TRUE, variable(bit))));
         }
@@ -68,6 +73,7 @@ pub(super) fn sent(
         assigned.extend(cells.copied(&holders.copies[sent].cells, &holder.cells, &takes));
         older[position] = takes;
     }
+
     assigned.extend(leveled(copies, sent, &older, &name, definitions)?);
     Ok(Sent { fault: definitions.shared(fault)?, assigned })
 }

@@ -52,15 +52,18 @@ impl Shared {
         for id in system.tuples.indices() {
             let machine_tuple = &machine.tuples[id];
             let name = tuple_name(system, id);
+
             let of = |agent: AgentId, bit: i64| {
                 let triples = &machine.agents[agent].triples;
                 let confirms = triples.iter().any(|triple| triple.confirms & bit != 0);
                 let sends = triples.iter().any(|triple| triple.propagates & bit != 0);
                 (confirms, sends)
             };
+
             let holders = &machine_tuple.copies;
             let is_active =
                 holders.len() > 1 && holders.iter().any(|copy| of(copy.agent, copy.bit) != (false, false));
+
             let mut of_tuple = IndexVec::new();
             for (position, holder) in holders.iter().enumerate() {
                 let (confirms, sends) = of(holder.agent, holder.bit);
@@ -74,6 +77,7 @@ impl Shared {
                         initial: Intervals::of([initial]),
                     })
                 };
+
                 let last = holders.len() as i64 - 1;
                 let rank = position as i64;
                 of_tuple.push(Copy {
@@ -84,16 +88,19 @@ impl Shared {
             }
             copies.push(of_tuple);
         }
+
         let agents = system.agents.len() as i64;
         let has_turns = machine.rules.schedule != Schedule::Free && agents > 1;
         let turn = Variable::shared("turn".to_owned(), (0, agents - 1), vec![0]);
         let turn = has_turns.then(|| structure.variables.push(turn));
+
         let ranks = copies.iter().flatten().filter_map(|copy: &Copy| copy.rank).collect();
         let processes = [("timestamps", ranks), ("scheduler", Vec::from_iter(turn))];
         structure
             .architecture
             .processes
             .extend(processes.into_iter().filter(|(_, variables)| !variables.is_empty()));
+
         Shared { copies, turn }
     }
 

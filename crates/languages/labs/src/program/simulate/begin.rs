@@ -102,6 +102,7 @@ impl InitialSampler {
     ) -> Result<Vec<i64>, Unsupported> {
         let mut fields = initial::fields(machine);
         draw(&self.free, &mut fields, rng);
+
         'groups: for Group { cells, parts, listed } in &self.groups {
             if let Some(listed) = listed {
                 let count = listed.len() / cells.len().max(1);
@@ -111,6 +112,7 @@ impl InitialSampler {
                 }
                 continue;
             }
+
             for tries in 0..MAX_TRIES {
                 if tries % PACE == 0 || machine.is_large {
                     budget.check()?;
@@ -120,6 +122,7 @@ impl InitialSampler {
                     continue 'groups;
                 }
             }
+
             let rotate = |choices: &Candidates| Candidates {
                 first: rng.below(choices.values.count()),
                 ..choices.clone()
@@ -133,6 +136,7 @@ impl InitialSampler {
                 Err(other) => return Err(other),
             }
         }
+
         Ok(fields)
     }
 }

@@ -57,6 +57,7 @@ impl<'e, 'a> Walker<'e, 'a> {
         let machine = self.machine;
         let agents = machine.agents.len();
         let turn = self.scratch.index(machine.turn);
+
         match machine.rules.schedule {
             Schedule::Free => {
                 for agent in machine.agents.indices() {
@@ -67,6 +68,7 @@ impl<'e, 'a> Walker<'e, 'a> {
             Schedule::StrictTurns => {}
             Schedule::RoundRobin => self.first_enabled(turn, rng)?,
         }
+
         if !machine.rules.is_sync {
             for agent in machine.agents.indices() {
                 for message in Message::ALL {
@@ -75,6 +77,7 @@ impl<'e, 'a> Walker<'e, 'a> {
                 }
             }
         }
+
         while !self.candidates.is_empty() {
             let candidate = self.candidates.swap_remove(rng.below(self.candidates.len() as u64) as usize);
             match self.attempt(candidate, rng) {
@@ -90,6 +93,7 @@ impl<'e, 'a> Walker<'e, 'a> {
                 Err(Blocked::Stopped(stop)) => return Err(stop),
             }
         }
+
         Ok(ControlFlow::Break(End::Stuck))
     }
 

@@ -87,23 +87,27 @@ pub fn dot(
     budget: &Budget,
 ) -> Result<String, Stop> {
     let mut pace = budget.pace();
+
     let heading = format!(
         "Each box is a triple: entry condition, guard, action and exit condition.\n\
          An edge leads from a triple to a triple that it may enable.\nRule: {}.\n",
         enabled(texts.rules)
     );
     let mut drawing = Drawing::new(name, &heading);
+
     for (kind, structure) in all.enumerate() {
         let node = |id: TripleId| format!("k{}t{}", kind.index(), id.index() + 1);
         let names = counters(texts.system, kind, structure);
         let named = names.iter().enumerate().map(|(number, name)| format!("pc{number} {name}"));
         let title = format!("{}\n{}", texts.heading(kind), itertools::join(named, ", "));
         drawing.begin_cluster(kind.index(), &title, (0..names.len()).collect());
+
         for (id, triple) in structure.triples.enumerate() {
             pace()?;
             let style = Style { has_guard: true, ..Style::default() };
             drawing.triple(&node(id), &texts.row(kind, structure, id, triple), style);
         }
+
         for (id, triple) in structure.triples.enumerate() {
             for next in linked(structure, triple) {
                 pace()?;
@@ -112,6 +116,7 @@ pub fn dot(
         }
         drawing.graph.end_cluster();
     }
+
     if !texts.system.tuples.is_empty() {
         let mut lines = vec!["messages (no program counter) for the tuples".to_owned()];
         lines.extend(
@@ -120,6 +125,7 @@ pub fn dot(
         lines.extend(message_rules(texts.rules).map(|(message, rule)| format!("{message}: {rule}")));
         drawing.graph.note("messages", &lines, &[("shape", "note")]);
     }
+
     Ok(drawing.graph.finish())
 }
 

@@ -42,11 +42,13 @@ impl Stepper<'_> {
         let system = self.system;
         let before = &state.store;
         let mut store = before.clone();
+
         if is_confirm {
             store.set_confirms(system, sender, tuple, false);
         } else {
             store.set_propagates(system, sender, tuple, false);
         }
+
         let link = &system.stigmergies[system.tuples[tuple].stigmergy].link;
         let rank = before.rank(system, sender, tuple);
         let values: Vec<Value> = system.cells_of(tuple, sender).map(|cell| before.cells[cell]).collect();
@@ -58,6 +60,7 @@ impl Stepper<'_> {
             if !receives {
                 continue;
             }
+
             let mut evaluator = Evaluator::new(system, &before.cells, self.rules.width);
             (evaluator.first, evaluator.second) = (Some(sender), Some(receiver));
             match evaluator.is_true(link, &mut Choices::default()) {
@@ -65,6 +68,7 @@ impl Stepper<'_> {
                 Ok(false) | Err(Halt::NoChoice | Halt::Foreign) => continue,
                 Err(Halt::Fault(fault)) => return Err(fault),
             }
+
             store.set_propagates(system, receiver, tuple, true);
             if known < rank {
                 store.set_confirms(system, receiver, tuple, false);
@@ -74,6 +78,7 @@ impl Stepper<'_> {
                 older.push(receiver);
             }
         }
+
         store.level(system, &older, sender, tuple);
         Ok(State { store, terms: state.terms.clone() })
     }

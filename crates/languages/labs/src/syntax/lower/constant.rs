@@ -20,6 +20,7 @@ pub(super) fn constant(
     let value = |expr: &Expr| constant(expr, parameters, id);
     let error = |message: &str, label| Diagnostic::new(&codes::NOT_CONSTANT, message, expr.span, label);
     let fault = |fault| error(&format!("cannot evaluate this constant: {fault}"), "");
+
     Ok(match &expr.kind {
         ExprKind::Number(number) => *number,
         ExprKind::Truth(truth) => i64::from(*truth),
@@ -28,6 +29,7 @@ pub(super) fn constant(
             error("`id` is not available here", "")
                 .help("only the initial values of an agent's variables can use `id`")
         })?,
+
         ExprKind::Parenthesized(inner) => value(inner)?,
         ExprKind::Negative(inner) => value(inner)?.checked_neg().ok_or_else(|| fault(Fault::Overflow))?,
         ExprKind::Not(inner) => i64::from(value(inner)? == 0),
@@ -40,10 +42,12 @@ pub(super) fn constant(
             let right = value(&operands[1])?;
             if *is_max { left.max(right) } else { left.min(right) }
         }
+
         ExprKind::If(parts) => {
             let [condition, then, otherwise] = parts.as_ref();
             if value(condition)? != 0 { value(then)? } else { value(otherwise)? }
         }
+
         _ => {
             let error = error("expected a constant expression", "this value can change at run time");
             return Err(error

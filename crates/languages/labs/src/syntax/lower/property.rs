@@ -43,15 +43,18 @@ pub(super) fn property(
             },
         },
     };
+
     let formula = match modality {
         Modality::Ltl(_) => Expr::Number(1),
         _ => formula(system, &property.formula, diagnostics),
     };
+
     if system.properties.iter().any(|known| known.name == property.name.text) {
         let message = format!("property `{}` is already defined in the file", property.name.text);
         diagnostics.push(Diagnostic::new(&codes::DUPLICATE, message, property.name.span, ""));
         return None;
     }
+
     let body_span = Span::new(property.name.span.end, property.formula.span.end);
     Some(Property {
         name: property.name.text.clone(),

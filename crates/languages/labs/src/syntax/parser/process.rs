@@ -80,12 +80,14 @@ fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
             let kind = assignment.map_or(ProcessKind::Skip, ProcessKind::Assign);
             Ok((rest, Process { span: rest.span_from(span), kind }))
         }
+
         TokenKind::Keyword(Keyword::Skip) => Ok((rest, Process { span, kind: ProcessKind::Skip })),
         TokenKind::Keyword(Keyword::Nil) => Ok((rest, Process { span, kind: ProcessKind::Nil })),
         TokenKind::Keyword(Keyword::Pick) => input.fail(
             Diagnostic::new(&codes::OUTSIDE_BLOCK, "`pick` outside a block", span, "")
                 .help("write `{ p[] := pick 1; … }`"),
         ),
+
         TokenKind::Symbol(Symbol::LeftBrace) => {
             let (rest, statements) = assignment::block(input, scope)?;
             Ok((rest, Process { span: rest.span_from(span), kind: ProcessKind::Block(statements) }))
@@ -96,6 +98,7 @@ fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
             let kind = ProcessKind::Parenthesized(Box::new(inside));
             Ok((rest, Process { span: rest.span_from(span), kind }))
         }
+
         TokenKind::Name if input.at_form(Form::Uppercase) => {
             super::input::name(input, Form::Uppercase, "a process")?;
             if rest.at(Symbol::Arrow) || rest.at(Symbol::DoubleArrow) {
@@ -104,6 +107,7 @@ fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
             Ok((rest, Process { span, kind: ProcessKind::Call(process_name(input)) }))
         }
         TokenKind::Name if input.at_form(Form::Lowercase) && is_over(rest) => lowercase_process(input),
+
         TokenKind::Name | TokenKind::Number | TokenKind::Keyword(_) => guarded(input, scope),
         TokenKind::Symbol(
             Symbol::LeftParen | Symbol::Not | Symbol::Minus | Symbol::LeftBracket | Symbol::Dollar,

@@ -74,8 +74,10 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
     if !is_defined && MODALITIES.contains(&input.word()) {
         return input.fail(nameless(input).help("write `NAME = always φ`"));
     }
+
     let (input, name) = name(input, Form::Uppercase, "a property")?;
     let (input, ()) = equals(input, "a property is written `NAME = always φ`")?;
+
     let span = input.peek().span;
     let rest = input.advance();
     let word = if input.kind() == TokenKind::Name { input.word() } else { "" };
@@ -85,6 +87,7 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
         "finally" => Modality::Eventually { is_finally: true },
         "fairly" => Modality::Fairly,
         "fairly_inf" => Modality::FairlyInfinite,
+
         "ltl" => {
             let (rest, formula) = super::temporal::temporal(rest)?;
             return Ok((rest, Property { name, modality: Modality::Ltl, formula }));
@@ -100,6 +103,7 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
         }
         _ => return input.fail(no_modality(input, span)),
     };
+
     if MODALITIES.contains(&rest.word()) && begins_formula(rest.advance()) {
         return rest.fail(
             rest.diagnose(
@@ -113,6 +117,7 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
             ),
         );
     }
+
     let (rest, formula) = formula(rest, scope())?;
     Ok((rest, Property { name, modality, formula }))
 }

@@ -18,13 +18,16 @@ pub(super) fn suggest(file: &File, cursor: &mut Cursor<'_>) {
         Syntax::Today => ["chan", "automaton-state", "property-variables"],
         Syntax::Article => ["channel", "state", "communication-variables"],
     };
+
     let tokens = cursor.before();
     let head = tokens.iter().copied().rfind(|token| HEADS.contains(token) || SPECS.contains(token));
     let head = head.map_or("", |head| if SPECS.contains(&head) { "SPEC" } else { head });
     let agent = tokens.windows(2).rfind(|pair| pair[0] == "agent").map(|pair| pair[1]);
+
     match (head, cursor.back(0), agent) {
         (_, "agent" | "enum" | "guard", _) => {}
         (_, "@", _) | ("relabel", ":", _) => cursor.symbols(&[PROPERTY_VARIABLE]),
+
         ("SPEC", "-", _) => {
             let owner = cursor.back(1);
             let instance = file.instances().find(|instance| instance.name.text == owner);
@@ -35,11 +38,13 @@ pub(super) fn suggest(file: &File, cursor: &mut Cursor<'_>) {
             }
             cursor.keywords(&[location]);
         }
+
         ("SPEC", ":", _) | ("system", "||", _) => cursor.symbols(&[AGENT]),
         ("structure" | "variables" | "local" | "guard", ":", _) if cursor.back(1) != head => {
             cursor.symbols(&[TYPE]);
             cursor.keywords(&["bool", "int", "location", "channel"]);
         }
+
         ("SPEC", ..) => {
             values(cursor);
             cursor.keywords(&["G", "F", "X", "U", "R", "W", "forall", "exists", "PROGRESS", "SPEC"]);
@@ -50,6 +55,7 @@ pub(super) fn suggest(file: &File, cursor: &mut Cursor<'_>) {
             values(cursor);
             cursor.keywords(&["SPEC"]);
         }
+
         (_, _, Some(agent)) => {
             cursor.members(LOCAL, agent);
             values(cursor);
@@ -59,6 +65,7 @@ pub(super) fn suggest(file: &File, cursor: &mut Cursor<'_>) {
                 _ => &["local", "init", "relabel", "receive-guard", "repeat"],
             });
         }
+
         ("guard", previous, _) if previous != ";" => values(cursor),
         _ => cursor.keywords(&["enum", "message-structure", properties, "guard", "agent"]),
     }

@@ -149,9 +149,11 @@ fn explore(
         instances += 1;
         states += counted.states as usize;
     }
+
     let mut row = Vec::new();
     for (&id, others) in ids.iter().zip(others) {
         others.emulations.iter_mut().for_each(|column| column.by_size.push(None));
+
         let mut verdicts = Vec::new();
         for model in systems(agents, id, size, budget) {
             let model = model?;
@@ -161,12 +163,14 @@ fn explore(
             verdicts.push(verdict);
             budget.check()?;
         }
+
         row.push(
             [Verdict::Violated, Verdict::Unknown, Verdict::Proved]
                 .into_iter()
                 .find(|worst| verdicts.contains(worst)),
         );
     }
+
     Ok(Explored::Completely(
         SizeCount { size, instances: instances.to_string(), states: Some(states.to_string()) },
         row,
@@ -222,6 +226,7 @@ fn validation(
     let mut translations = 0;
     let mut states = 0;
     let mut skipped = Vec::new();
+
     for id in ids.iter().copied().chain([agents.fault()]).unique() {
         let name = &agents.property(id).name;
         match validate_small_sizes(agents, id, budget) {
@@ -236,6 +241,7 @@ fn validation(
         }
         budget.check().ok()?;
     }
+
     for attempt in results
         .iter()
         .filter_map(Evidence::of)
@@ -249,6 +255,7 @@ fn validation(
             return Some(mismatch);
         }
     }
+
     budget.check().ok()?;
     let text = format!(
         "{}, compared with the reference semantics in {}",

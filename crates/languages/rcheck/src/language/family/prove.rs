@@ -157,6 +157,7 @@ impl<'a> Prover<'a> {
             Some(fault) => return Ok(self.without_fault_proof(id, fault)),
             None => unreachable!("`fault` is decided first"),
         };
+
         let target = match agents.target(id, budget) {
             Err(Failure::Input(reason)) => {
                 return Ok(agents
@@ -165,11 +166,13 @@ impl<'a> Prover<'a> {
             }
             other => other?,
         };
+
         if target.model.properties().iter().any(|property| property.kind == Kind::Liveness)
             && let Some(violated) = agents.random_counterexample(id, budget)?
         {
             return Ok(violated);
         }
+
         let attempt = self.attempt(target, budget)?;
         for trace in attempt.results.iter().filter_map(CheckResult::trace) {
             if let Some(violated) =
@@ -178,10 +181,12 @@ impl<'a> Prover<'a> {
                 return Ok(violated);
             }
         }
+
         let open = attempt.results.iter().filter(|result| result.verdict() != Verdict::Proved).collect_vec();
         if !open.is_empty() {
             return Ok(self.unproved(id, &open));
         }
+
         let mut result = proved(agents, id, &attempt.results);
         result
             .details

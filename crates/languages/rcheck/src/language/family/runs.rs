@@ -72,6 +72,7 @@ impl Agents {
     ) -> Result<CheckResult, Failure> {
         let property = self.property(id);
         let named = self.named_in(id, &fixed);
+
         for removed in fixed.model.system.instances.indices().rev() {
             if budget.check().is_err() {
                 break;
@@ -80,6 +81,7 @@ impl Agents {
             if named.contains(&removed) || fixed.size(unit) == 1 {
                 continue;
             }
+
             let sizes =
                 self.groups().map(|(group, _)| fixed.size(group) - usize::from(group == unit)).collect_vec();
             let smaller = self.with_sizes(&sizes, &self.named(id))?;
@@ -89,6 +91,7 @@ impl Agents {
             {
                 images[old.index()] = Some(new);
             }
+
             let system = &smaller.model.system;
             let goal = smaller.goal(property)?;
             if let Some(found) = restricted(&found.run, system, &images)
@@ -97,6 +100,7 @@ impl Agents {
                 return self.violated(id, smaller, found, budget);
             }
         }
+
         let model = &fixed.model;
         let remarks = found.fault.iter().map(|fault| fault_position(&model.source, fault.span)).collect();
         let status = semantics::trace(model, property, found)?.into();

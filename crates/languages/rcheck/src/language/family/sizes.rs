@@ -118,6 +118,7 @@ impl Agents {
                 "give the number of each replicated type, as in `Client=3,Server=2`",
             )
         };
+
         let mut counts = BTreeMap::new();
         for assignment in name.split(',') {
             let (counted, values) = parse_parameter(assignment).ok_or_else(invalid)?;
@@ -129,6 +130,7 @@ impl Agents {
             }
             counts.insert(counted, values.exactly_one().map_err(|_| invalid())?);
         }
+
         counts.extend(settings.parameters.clone());
         let roster = Roster::new(&source.text, parser::Options::default(), &self.declared, &counts)?;
         let lowered = roster.load(&source.text, parser::Options::default());
@@ -137,6 +139,7 @@ impl Agents {
             return Err(error.ok_or_else(|| Bug::new("loading failed without a diagnostic"))?.into());
         };
         let mut model = RcheckModel::new(source.clone(), system, roster, settings);
+
         for property in self.defined.keys().map(|id| self.property(*id)) {
             let defined = model.define(
                 &SourceFile::new("property", format!("{} = {}", property.name, property.formula)),
@@ -146,11 +149,13 @@ impl Agents {
                 return Err(Diagnostic { labels: Vec::new(), ..error }.into());
             }
         }
+
         let mut fixed = Fixed { units: self.units_of(&model.roster), model };
         let sizes = self.groups().map(|(id, _)| fixed.size(id)).collect_vec();
         if sizes.contains(&0) {
             return Err(invalid());
         }
+
         let components = self
             .groups()
             .zip(&sizes)

@@ -15,6 +15,7 @@ impl Writer<'_> {
             let on = self.number(View::of(id), channel);
             faults.extend(self.data(&send, id, command));
             faults.extend(self.updates(&can, id, command, View::of(id)));
+
             let mentioned = to.properties();
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let is_connected = self.names.of_pair(id, position, other, "connected");
@@ -25,6 +26,7 @@ impl Writer<'_> {
                         *property,
                     ));
                 }
+
                 let takes = self.names.of_pair(id, position, other, "takes");
                 let view = View { data: Some((id, command)), ..View::of(other) };
                 for (_, receiving, ready) in self.receives(other, id, command, &on) {
@@ -33,12 +35,14 @@ impl Writer<'_> {
                 }
             }
         }
+
         for ((supplier, position), command, (getter, other), getting) in self.exchanges() {
             let name = self.names.of_pair(supplier, position, getter, &format!("gives{other}$"));
             let give = View { data: Some((getter, getting)), ..View::of(supplier) };
             let get = View { data: Some((supplier, command)), ..View::of(getter) };
             faults.extend(self.updates(&name, supplier, command, give));
             faults.extend(self.updates(&name, getter, getting, get));
+
             if !self.system.as_rcheck {
                 let selects = self.selects(getter, getting, supplier);
                 let meet = all(&[self.at(supplier, command), self.at(getter, getting), selects]);
@@ -46,6 +50,7 @@ impl Writer<'_> {
                 faults.extend(self.data(&meet, getter, getting));
             }
         }
+
         faults
     }
 

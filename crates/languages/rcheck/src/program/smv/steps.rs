@@ -17,6 +17,7 @@ impl Writer<'_> {
             let is_possible = name("can");
             let on = self.number(View::of(id), channel);
             define(&send, &all(&[self.at(id, command), self.admits(View::of(id), command)]));
+
             let mut free = vec![send.clone()];
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let of_pair = |what: &str| self.names.of_pair(id, position, other, what);
@@ -26,6 +27,7 @@ impl Writer<'_> {
                 let guard = View { channel: Some(&on), ..View::of(other) };
                 let receive_guard = self.condition(guard, &self.system.agent_of(other).receive_guard);
                 define(&is_connected, &any(&[compared(Comparison::Equal, &on, "0"), receive_guard]));
+
                 let view = View {
                     data: Some((id, command)),
                     addressed: Some(other),
@@ -33,14 +35,17 @@ impl Writer<'_> {
                     ..View::of(id)
                 };
                 define(&is_addressed, &self.condition(view, to));
+
                 let ready: Vec<String> =
                     self.receives(other, id, command, &on).into_iter().map(|(_, _, ready)| ready).collect();
                 define(&takes, &all(&[is_connected.clone(), is_addressed, any(&ready)]));
                 free.push(any(&[compared(Comparison::Equal, &on, "0"), not(&is_connected), takes]));
             }
+
             define(&is_possible, &all(&free));
             possible.push(is_possible);
         }
+
         for ((supplier, position), command, (getter, other), getting) in self.exchanges() {
             let name = self.names.of_pair(supplier, position, getter, &format!("gives{other}$"));
             let give = View { data: Some((getter, getting)), ..View::of(supplier) };
@@ -55,6 +60,7 @@ impl Writer<'_> {
             *text += &format!("DEFINE {name} := {};\n", all(&parts));
             possible.push(name);
         }
+
         *text += &format!("DEFINE {} := {};\n", Names::PROGRESS, any(&possible));
     }
 
@@ -164,6 +170,7 @@ impl Writer<'_> {
             let on = self.number(View::of(id), channel);
             let mut parts = vec![self.names.of_command(id, position, "can")];
             parts.push(self.executes(id, position, command, View::of(id)));
+
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let takes = self.names.of_pair(id, position, other, "takes");
                 let view = View { data: Some((id, command)), ..View::of(other) };
@@ -180,6 +187,7 @@ impl Writer<'_> {
             parts.extend(observed.of_send(id, command, to, &on));
             steps.push(parts);
         }
+
         for ((supplier, position), command, (getter, other), getting) in self.exchanges() {
             let name = self.names.of_pair(supplier, position, getter, &format!("gives{other}$"));
             let give = View { data: Some((getter, getting)), ..View::of(supplier) };
@@ -194,10 +202,12 @@ impl Writer<'_> {
             parts.extend(observed.of_exchange(supplier, command, getter));
             steps.push(parts);
         }
+
         let mut idle = vec![format!("!{}", Names::PROGRESS)];
         idle.extend(self.instances().into_iter().map(|id| self.stays(id)));
         idle.extend(observed.of_nothing());
         steps.push(idle);
+
         *text += &format!("IVAR {} : 0..{};\n", Names::STEP, steps.len() - 1);
         for (number, parts) in steps.into_iter().enumerate() {
             for part in parts.iter().filter(|part| *part != TRUE) {

@@ -70,19 +70,23 @@ impl Now<'_> {
             }
             _ => return Ok(Err(NotServed::NotNamed)),
         };
+
         if !meets {
             return Ok(Err(NotServed::NotAddressed));
         }
+
         for (id, command) in [(supplier, command), (getter, getting)] {
             if self.view(id, &[]).data_disables(command) {
                 return Ok(Err(NotServed::OutOfRange(id)));
             }
         }
+
         let data = self.data(supplier, command)?;
         let reply = self.data(getter, getting)?;
         if let Some(variable) = lacks(command, &reply).or_else(|| lacks(getting, &data)) {
             return Ok(Err(NotServed::Lacks(variable)));
         }
+
         for (id, received, command) in [(supplier, &reply, command), (getter, &data, getting)] {
             let view = self.view(id, received);
             if view.value(&command.guard).map_err(|reason| self.fault(id, command, reason))? == 0 {
@@ -92,6 +96,7 @@ impl Now<'_> {
                 return Ok(Err(NotServed::OutOfRange(id)));
             }
         }
+
         let mut target = self.state.clone();
         self.execute(&mut target, (supplier, position), &reply)?;
         self.execute(&mut target, (getter, other), &data)?;

@@ -306,10 +306,12 @@ impl Types<'_, '_> {
             Some(alias) if self.syntax == Syntax::Article => alias,
             _ => &declaration.ty,
         };
+
         match ty {
             TypeName::Bool => Some(Type::Bool),
             TypeName::Int => Some(Type::Int),
             TypeName::Location => Some(Type::Location),
+
             TypeName::Range(low, high) if low > high => {
                 let message = format!("the range `{low}..{high}` is empty");
                 let diagnostic = Diagnostic::new(&codes::EMPTY_RANGE, message, span, "");
@@ -317,6 +319,7 @@ impl Types<'_, '_> {
                 None
             }
             TypeName::Range(low, high) => Some(Type::Range(*low, *high)),
+
             TypeName::Named(name) => {
                 let known = self.enums.get(name.as_str()).copied();
                 if known.is_none() {

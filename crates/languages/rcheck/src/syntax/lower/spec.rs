@@ -78,6 +78,7 @@ impl SpecLowering<'_, '_> {
             }
             return None;
         }
+
         match &expr.kind {
             ExprKind::Parenthesized(inner) => self.formula(context, inner),
             ExprKind::Not(inner) => Some(not(self.formula(context, inner)?)),
@@ -89,6 +90,7 @@ impl SpecLowering<'_, '_> {
                     Temporal::Globally => inner.globally(),
                 })
             }
+
             ExprKind::Observed { is_diamond, observation, body } => {
                 let lowered = observation::lower(context, self.names, self.system, &self.bound, observation);
                 let body = self.formula(context, body);
@@ -102,6 +104,7 @@ impl SpecLowering<'_, '_> {
                 let modality = if *is_diamond { Modality::Diamond } else { Modality::Box };
                 Some(Formula::Observation(modality, Observed(observation), Box::new(body)))
             }
+
             ExprKind::Quantified { is_universal, variable, kinds, body } => {
                 self.quantified(context, *is_universal, variable, kinds, body)
             }

@@ -259,11 +259,13 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         };
         let guard = self.names.guards.get(id)?;
         let parameters = &guard.tree.parameters;
+
         if context.guards.contains(&id) {
             let message = format!("guard `{}` is defined recursively", name.text);
             context.report(Diagnostic::new(&codes::CYCLIC_GUARD, message, name.span, "recursive use here"));
             return None;
         }
+
         if parameters.len() != actual.len() {
             let message = format!(
                 "wrong number of arguments for `{}`: expected {}, found {}",
@@ -277,6 +279,7 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             );
             return None;
         }
+
         let mut inner = Arguments::default();
         let mut is_error_free = true;
         for ((parameter, ty), expr) in parameters.iter().zip(&guard.types).zip(actual) {
@@ -291,6 +294,7 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         if !is_error_free {
             return None;
         }
+
         context.guards.push(id);
         let value = self.value(context, &guard.tree.body, Some(&inner));
         context.guards.pop();

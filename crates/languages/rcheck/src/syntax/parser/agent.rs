@@ -78,6 +78,7 @@ fn unknown_part(input: Input<'_>) -> Diagnostic {
 fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
     let colon = |input: Input<'a>| sign(input, Symbol::Colon, &[Symbol::Assign, Symbol::Equal]);
     let condition = |input| expression(input, Scope::new(Context::Plain, names));
+
     match input.kind() {
         TokenKind::Keyword(Keyword::Local) => {
             let (rest, ()) = colon(input.advance())?;
@@ -89,6 +90,7 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
             let (rest, init) = condition(rest)?;
             Ok((rest, PartKind::Init(init)))
         }
+
         TokenKind::Keyword(Keyword::Relabel) => {
             let (mut rest, ()) = colon(input.advance())?;
             let mut relabels: Vec<(Ident, Expr)> = Vec::new();
@@ -100,6 +102,7 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
                 let (after, ()) = sign(after, Symbol::ToLeft, &[Symbol::Assign, Symbol::Equal])?;
                 let (after, value) = condition(after)?;
                 relabels.push((variable, value));
+
                 rest = after.skip(Symbol::Comma);
                 let continues = rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::ToLeft);
                 if after.at(Symbol::Comma) {
@@ -112,6 +115,7 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
                 }
             }
         }
+
         TokenKind::Keyword(Keyword::Repeat) => {
             let (rest, ()) = colon(input.advance())?;
             let (rest, process) = process(rest, names)?;

@@ -293,6 +293,7 @@ fn operand_of_sign<'a>(input: Input<'a>, scope: Scope<'_>, symbol: Symbol) -> Pa
 fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> ParseResult<'a, Subtree> {
     let span = input.peek().span;
     let word = |word| Ok((input.advance(), Subtree::atom(span, ExprKind::Word(word))));
+
     match keyword {
         Keyword::True | Keyword::False => {
             let is_capital = matches!(input.word(), "TRUE" | "FALSE");
@@ -307,6 +308,7 @@ fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> 
             }
             word(Word::Chan)
         }
+
         Keyword::Myself => word(Word::Myself),
         Keyword::Sender
             if input.is_ahead(1, Symbol::Minus)
@@ -317,6 +319,7 @@ fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> 
         }
         Keyword::Sender => word(Word::Sender),
         Keyword::Getter => word(Word::Getter),
+
         Keyword::Next => temporal(input, scope, Temporal::Next),
         Keyword::Finally => temporal(input, scope, Temporal::Finally),
         Keyword::Globally => temporal(input, scope, Temporal::Globally),
@@ -327,6 +330,7 @@ fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> 
             }
             quantified(input, scope, is_universal)
         }
+
         Keyword::Until | Keyword::Release | Keyword::WeakUntil => {
             input.expected("an expression on the left of this operator")
         }

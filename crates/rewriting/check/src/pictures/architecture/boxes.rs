@@ -71,6 +71,7 @@ impl Diagram<'_> {
         let scene = self.scene;
         let id = item.component;
         let describe = |&id: &ComponentId| with_state(&scene.net.components()[id].name, scene.state_name(id));
+
         if !item.omitted.is_empty() {
             canvas.begin("left-out", &item.omitted.iter().map(describe).join("\n"));
             canvas.framed(area, 12.0, WHITE, 1.0, FAINT);
@@ -84,6 +85,7 @@ impl Diagram<'_> {
             canvas.text(&states, area.center + point(0.0, 11.5), Anchor::Middle, SMALL.colored(FAINT));
             return canvas.end();
         }
+
         let component = &scene.net.components()[id];
         let tooltip = if self.view.is_animated { component.name.clone() } else { describe(&id) };
         canvas.begin_keyed("component", &component_key(id), &tooltip);
@@ -95,6 +97,7 @@ impl Diagram<'_> {
             canvas.framed(area.grown(4.0), if radius > 0.0 { radius + 4.0 } else { 0.0 }, "none", 3.0, MARK);
             canvas.end();
         }
+
         let mut at = point(area.center.x, area.top() + 16.0);
         canvas.name(&component.name, at, Anchor::Middle, Font::HEADING);
         if !scene.state_name(id).is_empty() {
@@ -106,6 +109,7 @@ impl Diagram<'_> {
             at.y += SMALL_LINE;
             canvas.text(label, at, Anchor::Middle, SMALL.colored(FAINT));
         }
+
         at = at + point((CHIP_GAP - self.chips_width(id)) / 2.0, 13.0);
         for (Chip { state, color, .. }, width) in self.chips(id) {
             let name = &scene.type_of(id).states[state].name;
@@ -124,6 +128,7 @@ impl Diagram<'_> {
             canvas.end();
             at.x += width + CHIP_GAP;
         }
+
         canvas.end();
     }
 }

@@ -71,10 +71,12 @@ impl Table {
         if view.is_full {
             ALL_ROWS.check(net.roles().len())?;
         }
+
         let mut columns = vec![0; boxes.len()];
         for (column, index) in net.document_order().iter().map(|id| box_of[id.index()]).unique().enumerate() {
             columns[index] = column;
         }
+
         let box_of = |member: &Menu| box_of[member.component.index()];
         let row = |roles: &Roles| {
             let quantified_interaction = net.quantified_at(roles.node, Some(roles.interaction))?;
@@ -95,8 +97,10 @@ impl Table {
                 },
             )
         };
+
         let max_rows = if view.is_full { ALL_ROWS.max } else { MAX_ROWS };
         let rows = net.roles().iter().filter_map(row).take(max_rows).collect_vec();
+
         let headings = boxes.iter().map(|item| match item.omitted.len() {
             0 => font::shortened(&net.components()[item.component].name),
             count => ellipsis(count),
@@ -104,6 +108,7 @@ impl Table {
         let headings = headings.collect_vec();
         let labels = rows.iter().flat_map(|row| row.lines.iter().flatten()).map(|band| &band.label);
         let column_width = TEXT.bold().max_width(labels.chain(&headings)) + 3.0 * GAP;
+
         Ok(Some(Table {
             columns,
             headings,

@@ -141,6 +141,7 @@ impl Diagram<'_> {
     ) -> Vec<Area> {
         let mut obstacles = areas[..self.boxes.len()].to_vec();
         let Some(Valuation { instance, pointers, .. }) = self.scene.valuation else { return obstacles };
+
         let bounds = canvas.bounds();
         let table = self.shared.size();
         let size = point(table.x.max(Font::HEADING.width(SHARED)) + 18.0, table.y + 22.0);
@@ -149,6 +150,7 @@ impl Diagram<'_> {
             false => point(bounds.left() - SHARED_GAP - size.x / 2.0, bounds.center.y),
         };
         let shared = Area::new(center, size);
+
         if !self.shared.slots.is_empty() {
             canvas.begin_keyed("shared", SHARED, "the shared variables");
             canvas.framed(shared, 0.0, WHITE, 1.3, FAINT);
@@ -158,6 +160,7 @@ impl Diagram<'_> {
             obstacles.push(shared);
             labels.avoid(shared);
         }
+
         for pointer in pointers {
             let owner = instance.slots[pointer.slot].owner.map(|owner| self.box_of[owner.index()]);
             let (rows, area) =
@@ -165,6 +168,7 @@ impl Diagram<'_> {
             let Ok(number) = rows.slots.binary_search(&pointer.slot) else { continue };
             let y = rows.row(area, number).center.y;
             let target = areas[self.box_of[pointer.target.index()]];
+
             let starts = [area.left(), area.right()].map(|x| Area::new(point(x, y), point(2.0, 2.0)));
             let curves = starts.into_iter().cartesian_product(BENDS);
             let curves = curves.map(|(start, bend)| Curve::between(start, target, bend));
@@ -175,6 +179,7 @@ impl Diagram<'_> {
                     + (curve.to - curve.control).length()
             });
             let Some(curve) = best else { continue };
+
             let key = if self.view.is_animated { pointer.key() } else { String::new() };
             canvas.begin_keyed("reference", &key, &instance.slot_name(pointer.slot));
             canvas.disc(curve.from, 2.6, REFERENCE);
@@ -183,6 +188,7 @@ impl Diagram<'_> {
             canvas.end();
             labels.avoid_line(curve);
         }
+
         obstacles
     }
 }

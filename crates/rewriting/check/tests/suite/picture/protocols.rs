@@ -38,12 +38,14 @@ fn every_state_of_a_run_shows_its_values_changes_and_references() {
         let model = case(name, 4);
         let trace = walk(&*model, 8);
         check_chart(name, &trace);
+
         for (step, taken) in (1..).zip(&trace.steps) {
             let about = About { trace: Some(&trace), step: Some(step), ..About::default() };
             let text = try_draw(&*model, "architecture", &about).unwrap();
             let document = Document::parse(&text).unwrap();
             check_frame(name, &document);
             check_texts(name, &document);
+
             let values = trace.values_after(step);
             for (class, is_changed) in [("value", false), ("value changed", true)] {
                 let has_changed = |index: usize| taken.changes.iter().any(|change| change.variable == index);
@@ -57,6 +59,7 @@ fn every_state_of_a_run_shows_its_values_changes_and_references() {
                     "{name}"
                 );
             }
+
             let is_other = |owner: &str, value: String| {
                 value != owner && trace.variables.iter().any(|other| other.agent == value)
             };
@@ -74,6 +77,7 @@ fn every_state_of_a_run_shows_its_values_changes_and_references() {
             arrows += references.len();
         }
     }
+
     assert!(arrows > 0);
 }
 

@@ -185,6 +185,7 @@ fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
     if expected.is_empty() {
         return;
     }
+
     for (position, goal) in goals(protocol).into_iter().enumerate() {
         for variables in [Variables::All, Variables::Cone, Variables::Control] {
             let Ok(expansion) = expansion(protocol, goal, variables) else {
@@ -194,12 +195,14 @@ fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
             if variables == Variables::Control && !expansion.is_coarse {
                 continue;
             }
+
             for (net, tallies) in &expected {
                 let Some(found) = explore(&expansion, net, 4 * MAX_STATES) else { continue };
                 let expected = tallies[position];
                 let size = net.components().len();
                 let context =
                     format!("{} with {variables:?} at size {size}: {found:?}, not {expected:?}", goal.0);
+
                 assert!(found.errors > 0 || expected.errors == 0, "{context}");
                 assert!(!expansion.is_exact || (found.errors > 0) == (expected.errors > 0), "{context}");
                 if variables == Variables::All && !has_sorts(protocol) {
@@ -207,11 +210,13 @@ fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
                     assert!(!expansion.is_exact || found == expected, "{context}");
                     counts.counted += 1;
                 }
+
                 if found.errors > 0 && variables != Variables::All {
                     let is_mapped = maps_back(protocol, &expansion, goal.1, net);
                     assert!(is_mapped || !expansion.is_exact, "{context}");
                     assert!(!is_mapped || expected.errors > 0, "{context}");
                 }
+
                 match (expansion.is_exact, expected.errors) {
                     (false, _) => counts.inexact += 1,
                     (true, 0) => counts.safe += 1,

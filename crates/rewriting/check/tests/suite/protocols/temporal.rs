@@ -167,6 +167,7 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
         format!("{transitions} }} S() <- new p . <go(p) + spin(p)> (P(p)) | new p . <go(p)> (P(p), S());")
     };
     let actions = |actions| format!("}} system many P; {actions}");
+
     let models = [
         (ports("a -go-> b when x < 2; a -spin-> a;"), false),
         (ports("a -go-> b when x < 2; a -go-> b when x == 2; a -spin-> a;"), true),
@@ -190,6 +191,7 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
             true,
         ),
     ];
+
     for ((model, holds), strength) in models.iter().cartesian_product(["weak", "strong"]) {
         let text = format!(
             "fair {strength} *; live it = a ~> b; component P {{ states a, b; init a; var x: 0..2 = any; {model}"
@@ -197,6 +199,7 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
         let protocol = paramcheck_rewriting_protocol::lower::load(&text).protocol.expect(&text);
         let budget = &Budget::unlimited();
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+
         let omitted = LiveExpansion::omissible(&protocol, goal, budget).unwrap();
         let expansion = LiveExpansion::omitting(&protocol, goal, &omitted, budget).unwrap();
         assert_eq!((omitted.len(), is_proved(&protocol, &expansion)), (1, *holds), "{text}");

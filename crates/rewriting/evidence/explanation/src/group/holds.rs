@@ -44,6 +44,7 @@ pub(super) fn holds(
 ) -> Result<bool, NotExplained> {
     let mut interfaces: BTreeMap<usize, Vec<Interface>> = BTreeMap::new();
     let mut done = BTreeSet::new();
+
     loop {
         budget.check()?;
         let before = done.len();
@@ -56,6 +57,7 @@ pub(super) fn holds(
                 } else if !done.insert((number, positions.clone())) {
                     continue;
                 }
+
                 let below = production
                     .children
                     .iter()
@@ -65,6 +67,7 @@ pub(super) fn holds(
                 let Some(bindings) = bindings(symmetric_group, rule, production, &below) else {
                     return Ok(false);
                 };
+
                 for bound in bindings {
                     let new = at_node(
                         system,
@@ -84,6 +87,7 @@ pub(super) fn holds(
                 }
             }
         }
+
         if done.len() == before {
             return Ok(interfaces.contains_key(&0));
         }

@@ -36,6 +36,7 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
             is_final: state.is_final,
             name: state.name.clone(),
         };
+
         let agent = structure.agents.len() as u32;
         structure.agents.push(Agent { name: component.name.clone(), counter: counter(id) });
         structure.counters.push(Counter {
@@ -47,11 +48,13 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
         });
         offers += states.len() as u32;
     }
+
     for (id, transition) in net.transitions().enumerate() {
         let mut moves = transition.moves.clone();
         moves.sort_by_key(|local_move| local_move.component);
         let label = structure.labels.push(net.transition_name(system, id));
         let offer = |component: usize, state: usize| OfferId(first_offers[component] + state as u32);
+
         structure.triples.push(Triple {
             entry: moves
                 .iter()
@@ -70,6 +73,7 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
             ..step(label)
         });
     }
+
     quantified_interaction::add(system, net, &mut structure, OfferId(offers))?;
     structure.architecture.groups = groups(system, net);
     Ok(structure)

@@ -59,6 +59,7 @@ fn a_term_has_several_spellings() {
 #[test]
 fn wrong_terms_are_reported_with_what_was_expected() {
     let system = model();
+
     let shown: Vec<String> = [
         "",
         "1",
@@ -99,6 +100,7 @@ fn wrong_terms_are_reported_with_what_was_expected() {
         itertools::join(rendered, "\n")
     })
     .collect();
+
     assert_snapshot!(shown.join("\n\n"));
 }
 

@@ -53,9 +53,11 @@ impl<'a> Translator<'a> {
             let message = format!("`{}` is updated twice", target.name.text);
             return Err(invalid(message, target.span, "combine the updates with `case`"));
         }
+
         let (mut scope, names) = self.enter(&transition.parameters)?;
         scope.sums = Some(Sums::default());
         let guard = transition.guard.as_ref().map(|guard| self.formula(&mut scope, guard)).transpose()?;
+
         let mut statements = Vec::new();
         let mut assignments = Vec::new();
         for (name, value) in &transition.lets {
@@ -67,11 +69,13 @@ impl<'a> Translator<'a> {
                 kind: StatementKind::Let(name, expression),
             });
         }
+
         let mut loop_names = Vec::new();
         for update in updates {
             assignments.extend(self.update(&mut scope, update, &mut loop_names)?);
         }
         statements.extend(sorted(assignments));
+
         let Some(sums) = scope.sums else { unreachable!("a transition collects its sums") };
         self.numbers.sums.insert(action.to_owned(), sums.exact);
         let conjuncts = build::distinct(&names).into_iter().chain(guard).chain(sums.facts);
@@ -79,6 +83,7 @@ impl<'a> Translator<'a> {
         let domain = names.last().map(|last| Sort::PROC.translated(last.span));
         let parameters =
             domain.map(|domain| Parameters { names, domain }).into_iter().chain(sums.parameters).collect();
+
         let block = (!statements.is_empty()).then_some(Block { statements, span: *span });
         Ok(Behavior { parameters, guard, block })
     }
@@ -96,6 +101,7 @@ impl<'a> Translator<'a> {
             Value::Term(term) => return Ok(vec![self.assignment(scope, update, &[], Some(term))?]),
             Value::Case(arms, default) => (arms, default.as_ref()),
         };
+
         let is_taken =
             |index: &&Ident| scope.local(index).is_some() || !index.text.starts_with(char::is_lowercase);
         if let Some(index) = indices.iter().find(is_taken) {
@@ -106,6 +112,7 @@ impl<'a> Translator<'a> {
                 format!("write `{}[j] := case | j = {} : …`", name.text, index.text),
             ));
         }
+
         let outer = scope.locals.len();
         let mut assignments = Vec::new();
         if let Some(owners) =
@@ -119,6 +126,7 @@ impl<'a> Translator<'a> {
             if let Some(repeated) = indices.iter().duplicates_by(|index| &index.text).next() {
                 return Err(declared_twice(repeated));
             }
+
             let mut rounds = Vec::new();
             for (position, index) in indices.iter().enumerate() {
                 match loop_names.get(position).cloned() {
@@ -131,6 +139,7 @@ impl<'a> Translator<'a> {
             }
             assignments.push(Assignment { rounds, ..self.assignment(scope, update, arms, default)? });
         }
+
         scope.locals.truncate(outer);
         Ok(assignments)
     }

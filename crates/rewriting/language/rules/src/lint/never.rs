@@ -226,12 +226,14 @@ impl Approximation {
         for (id, rule) in draft.rules.enumerate().filter(|(_, rule)| derivable.is_reachable[rule.head]) {
             approximation.add_rule(draft, types, id, rule.interactions.len());
         }
+
         let mut required_by: FxHashMap<(TypeId, PortId), Vec<usize>> = FxHashMap::default();
         for (position, requirement) in approximation.requirements.iter().enumerate() {
             for &component in &requirement.types {
                 required_by.entry((component, requirement.port)).or_default().push(position);
             }
         }
+
         let mut on_port: FxHashMap<(TypeId, PortId), Vec<(StateId, StateId)>> = FxHashMap::default();
         let mut leaving: FxHashMap<(TypeId, StateId), Vec<Edge>> = FxHashMap::default();
         for (id, component) in graphs.types.enumerate() {
@@ -242,12 +244,14 @@ impl Approximation {
                 }
             }
         }
+
         let all_states = |component: &ComponentType| component.states.iter().map(|_| false).collect();
         let mut entered: Entered = graphs.types.iter().map(all_states).collect();
         let mut waiting: Vec<(TypeId, StateId)> = Vec::new();
         for (id, starts) in graphs.starts.enumerate() {
             waiting.extend(starts.iter().map(|&state| (id, state)));
         }
+
         while let Some((component, state)) = waiting.pop() {
             if std::mem::replace(&mut entered[component][state], true) {
                 continue;
@@ -260,6 +264,7 @@ impl Approximation {
                 if approximation.fires.contains(&(component, port)) {
                     waiting.push((component, to));
                 }
+
                 if !approximation.offered.insert((component, port)) {
                     continue;
                 }
@@ -274,6 +279,7 @@ impl Approximation {
                 }
             }
         }
+
         approximation
     }
 

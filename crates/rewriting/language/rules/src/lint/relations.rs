@@ -45,12 +45,14 @@ fn explain_empty(system: &System, mention: Mention) -> Option<(String, String)> 
             );
             Some((message, format!("use a predicate that is reachable from `{}`", system.name())))
         }
+
         Mention::CreatedBy(id) => {
             let name = &system.predicates[id].name;
             let help = format!("to include components created anywhere below it, write `x within {name} x`");
             let creates = rules.any(|rule| rule.head == id && rule.instance_atoms().next().is_some());
             (!creates).then(|| (format!("no rule of `{name}` creates a component directly"), help))
         }
+
         Mention::Relation(Relation::Meets(p, q)) => {
             let by = match (p, q) {
                 (Some(p), Some(q)) => {
@@ -66,6 +68,7 @@ fn explain_empty(system: &System, mention: Mention) -> Option<(String, String)> 
                 rules.flat_map(|rule| &rule.interactions).any(|interaction| ties(interaction, p, q));
             (!is_tied).then(|| (format!("no interaction connects two components{by}"), help.to_owned()))
         }
+
         Mention::Relation(Relation::Link(link)) => {
             let is_applied = rules.any(|rule| rule.applications(link).next().is_some());
             let message = format!("no rule applies the link `{}`", system.links[link].name);

@@ -91,16 +91,19 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
             used.extend(types.of_variable(id, variable).into_iter().map(|component| (component, port)));
         }
     }
+
     let rules = draft.rules.iter().filter(|rule| is_reachable(rule.head));
     let quantified: FxHashSet<PortId> =
         rules.flat_map(|rule| rule.quantified()).map(|part| part.port).collect();
     used.extend(draft.components.offers.keys().filter(|(_, port)| quantified.contains(port)));
+
     let created = created_types(draft, is_reachable);
     let used_by_any: FxHashSet<PortId> = used
         .iter()
         .filter(|&&(component, port)| draft.components.offers(component, port))
         .map(|&(_, port)| port)
         .collect();
+
     let mut unused: IndexVec<PortId, Vec<(Span, TypeId)>> =
         draft.components.ports.iter().map(|_| Vec::new()).collect();
     for (&(component, port), &span) in &draft.components.offers {
@@ -108,6 +111,7 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
             unused[port].push((span, component));
         }
     }
+
     for (port, spans) in unused.enumerate() {
         let mut spans = spans.clone();
         spans.sort_unstable();

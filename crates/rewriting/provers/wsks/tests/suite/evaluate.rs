@@ -19,6 +19,7 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
         };
         domain.paths().iter().filter(|path| with(path)).count()
     };
+
     let sets = |x: SetVariable, part: FormulaId| -> usize {
         (0..1_u32 << domain.paths().len())
             .filter(|bits| {
@@ -29,6 +30,7 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
             })
             .count()
     };
+
     let path = |term| {
         let (base, rest) = store.term_path(term);
         let base = base.map_or_else(NodePath::new, |x| valuation.nodes[&x].clone());
@@ -39,6 +41,7 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
         let inside = valuation.sets.get(&x).unwrap_or(&empty).iter();
         inside.filter(|path| domain.paths().contains(path)).cloned().collect::<BTreeSet<_>>()
     };
+
     let value = |part: &FormulaId| naive(store, *part, domain, valuation);
     match store.get(id) {
         Formula::True => true,
@@ -47,11 +50,13 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
         Formula::Member(node, set) => members(*set).contains(&path(*node)),
         Formula::Subset(left, right) => members(*left).is_subset(&members(*right)),
         Formula::SetEqual(left, right) => members(*left) == members(*right),
+
         Formula::Not(part) => !value(part),
         Formula::And(parts) => parts.iter().all(value),
         Formula::Or(parts) => parts.iter().any(value),
         Formula::Implies([left, right]) => !value(left) || value(right),
         Formula::Iff([left, right]) => value(left) == value(right),
+
         Formula::ExistsNode(x, part) => nodes(*x, *part) > 0,
         Formula::ForallNode(x, part) => nodes(*x, *part) == domain.paths().len(),
         Formula::ExistsOneNode(x, part) => nodes(*x, *part) == 1,
@@ -67,6 +72,7 @@ fn random(store: &mut Store, rng: &mut Random, depth: usize) -> FormulaId {
     let x = nodes[rng.below(2)];
     let s = sets[rng.below(2)];
     let t = sets[rng.below(2)];
+
     let term = |store: &mut Store, rng: &mut Random| {
         let mut term = match rng.below(3) {
             0 => store.root(),
@@ -77,6 +83,7 @@ fn random(store: &mut Store, rng: &mut Random, depth: usize) -> FormulaId {
         }
         term
     };
+
     let kind = if depth == 0 { rng.below(4) } else { rng.within(2..14) };
     match kind {
         0 | 2 => {

@@ -411,10 +411,12 @@ fn the_papers_flow_formula_defines_the_transitions() {
         for tree in small_trees(&system, 2, count(1, 3) as usize) {
             let mut subject = Subject::new(&normal, tree);
             let mut rng = Random::new(7);
+
             let mut flow = Flow::new(&mut subject.encoder);
             let pre = flow.new_places("P");
             let post = flow.new_places("Q");
             let formula = flow.flow(&pre, &post).unwrap();
+
             let base = subject.valuation(&subject.net.initial());
             let places = subject.net.place_count();
             let sides = |subject: &Subject<'_>, number: usize| {
@@ -427,6 +429,7 @@ fn the_papers_flow_formula_defines_the_transitions() {
                 (taken, given)
             };
             let all: Vec<_> = (0..subject.net.transitions().len()).map(|t| sides(&subject, t)).collect();
+
             for (taken, given) in &all {
                 let mut candidate = (taken.clone(), given.clone());
                 for change in 0..4 {
@@ -442,5 +445,6 @@ fn the_papers_flow_formula_defines_the_transitions() {
             }
         }
     }
+
     assert_enough!(counts.iter().all(|&found| found > count(2, 20)), "{counts:?}");
 }

@@ -225,6 +225,7 @@ fn random_formula(
             }
         };
     }
+
     let kind = random.below(11);
     if kind < 5 {
         let part = random_formula(random, store, pool, successors, size - 1);
@@ -238,6 +239,7 @@ fn random_formula(
             _ => store.forall_set(set, part),
         };
     }
+
     let left_size = 1 + random.below(size - 1);
     let left = random_formula(random, store, pool, successors, left_size);
     let right = random_formula(random, store, pool, successors, size - left_size);

@@ -48,6 +48,7 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut Random, depth: usize) -> Fo
     let x = pool.nodes[rng.below(pool.nodes.len())];
     let set = pool.sets[rng.below(pool.sets.len())];
     let kind = if depth == 0 { rng.below(4) } else { rng.below(15) };
+
     match kind {
         0 | 1 => {
             let node = term(pool, store, rng);
@@ -59,6 +60,7 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut Random, depth: usize) -> Fo
             store.equal(left, right)
         }
         3 => store.subset(set, pool.sets[0]),
+
         4 => {
             let part = formula(pool, store, rng, depth - 1);
             store.not(part)
@@ -68,6 +70,7 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut Random, depth: usize) -> Fo
                 (0..rng.within(2..4)).map(|_| formula(pool, store, rng, depth - 1)).collect();
             if kind < 7 { store.and(parts) } else { store.or(parts) }
         }
+
         _ => {
             let mut parts = vec![formula(pool, store, rng, depth - 1)];
             let is_set = kind >= 13;
@@ -81,6 +84,7 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut Random, depth: usize) -> Fo
                 };
                 parts.insert(rng.below(2), equal);
             }
+
             let body = store.and(parts);
             store.insert(match kind {
                 9 | 10 => Formula::ExistsNode(x, body),

@@ -419,6 +419,7 @@ impl Generator {
         if self.is_whole && self.topology != Topology::Clique && self.random.chance(40) {
             return self.rules();
         }
+
         let interactions = [
             "give(x)",
             "take(x) + give(x)",
@@ -432,6 +433,7 @@ impl Generator {
             if self.has_ports && self.random.chance(80) { format!(" = <{text}>") } else { String::new() }
         };
         let links = format!("link each(x){};\nlink edge(x, y){};", body(*each), body(edge));
+
         let first = self.part(self.states.len() - 1);
         let nodes = self.part(0);
         let word = match self.topology {
@@ -449,6 +451,7 @@ impl Generator {
             Topology::Star => "star ",
             Topology::Tree => "tree ",
         };
+
         let has_root = matches!(self.topology, Topology::Star | Topology::Tree);
         let parts = match self.random.below(4) {
             0..=2 if !has_root && self.states.len() == 1 => format!("many {nodes}"),

@@ -45,6 +45,7 @@ pub(super) fn compare(
     let theory = &translation.theory;
     let relations = &relations(theory, instance);
     let facts = [vec![theory.axiom()], theory.background_axioms()].concat();
+
     for sample in &samples.all {
         let structure = Structure::new(translation, relations, samples, sample, budget);
         if sample.source == Source::Initial && !structure.is_initial()? {
@@ -53,6 +54,7 @@ pub(super) fn compare(
         if sample.source != Source::Arbitrary && !all(&facts, |fact| structure.holds(fact, &[]))? {
             return samples.mismatch(sample, "has an axiom that is false");
         }
+
         for Property { name, source, image } in properties {
             let is_possible = !image.is_deadlock || sample.steps.is_empty();
             if samples.violates(sample, *source)?
@@ -61,11 +63,13 @@ pub(super) fn compare(
                 return samples.mismatch(sample, format!("lacks a violation of `{name}`"));
             }
         }
+
         for (step, target) in sample.successors().step_by(1 + sample.steps.len() / MAX_STEPS) {
             if !structure.has_step(step, target)? {
                 return samples.missing_step(sample, step);
             }
         }
+
         for (image, action) in theory.steps.iter().zip(&translation.actions) {
             if sample.steps.iter().any(|step| step.origin.action() == *action) {
                 continue;
@@ -78,6 +82,7 @@ pub(super) fn compare(
             }
         }
     }
+
     Ok(())
 }
 
@@ -91,12 +96,14 @@ fn relations(theory: &Theory, instance: &Instance<'_>) -> IndexVec<FieldId, Tupl
     let nodes = &net.tree().nodes;
     let bindings = net.bindings(system);
     let components = net.components().indices().collect_vec();
+
     let mut all: IndexVec<FieldId, Tuples> = IndexVec::new();
     for field in theory.fields.iter() {
         let mut tuples = Tuples::default();
         let mut add = |tuple: &[ComponentId]| {
             tuples.insert(tuple.iter().copied().map(reference).collect());
         };
+
         match &field.meaning {
             Meaning::Tree(relation) => {
                 let tree = Relations::new(
@@ -111,6 +118,7 @@ fn relations(theory: &Theory, instance: &Instance<'_>) -> IndexVec<FieldId, Tupl
                 let creator = |id: ComponentId| system.rules[nodes[net.components()[id].node].rule].head;
                 components.iter().filter(|id| creator(**id) == *head).for_each(|id| add(&[*id]));
             }
+
             Meaning::Bound(uses) => {
                 for ((node, bound), (rule, variables)) in nodes.iter().zip(&bindings).cartesian_product(uses)
                 {
@@ -119,6 +127,7 @@ fn relations(theory: &Theory, instance: &Instance<'_>) -> IndexVec<FieldId, Tupl
                     }
                 }
             }
+
             Meaning::Closure(link) => {
                 let next = |from| {
                     all[*link]
@@ -132,6 +141,7 @@ fn relations(theory: &Theory, instance: &Instance<'_>) -> IndexVec<FieldId, Tupl
             }
             Meaning::Variable { .. } | Meaning::Less | Meaning::Witness(_) | Meaning::Threshold(_) => {}
         }
+
         all.push(tuples);
     }
     all

@@ -184,6 +184,7 @@ impl Seen {
 fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
     let mut seen = Seen::default();
     let mut reasons = BTreeSet::new();
+
     for seed in 0..200 {
         let (text, protocol) = protocol(seed, Fragment::Whole);
         parse(&text).model.items.iter().for_each(|item| seen.item(item));
@@ -200,6 +201,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
             }
         }
     }
+
     for seed in 0..50 {
         for text in [
             protocol(seed, Fragment::Notation).0,
@@ -210,8 +212,10 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
             parse(&text).model.items.iter().for_each(|item| seen.item(item));
         }
     }
+
     let missing = KINDS.iter().filter(|kind| !seen.0.contains(*kind)).collect_vec();
     assert!(missing.is_empty(), "never generated: {missing:?}");
+
     for limit in [
         "64 states",
         "relates more than",

@@ -29,6 +29,7 @@ pub(super) fn liveness(seed: u64) -> (String, Random) {
 fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
     let system = &protocol.architecture;
     let mut text = format!("fair {} *;\n", random.pick(&["weak", "strong"]));
+
     let actions = protocol
         .actions
         .iter()
@@ -44,12 +45,14 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
         }
         _ => {}
     }
+
     let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
     for (port, _) in interactions.flat_map(|own| &own.participants).unique_by(|(port, _)| *port) {
         if random.chance(40) {
             text += &format!("fair {} each {};\n", random.pick(&["weak", "strong"]), system.ports[*port]);
         }
     }
+
     let (id, ty) = system.types.enumerate().next().unwrap();
     let name = &ty.name;
     let states = ty.states.iter().map(|state| &state.name).collect_vec();
@@ -61,6 +64,7 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
                 .flat_map(|owner| ["", "!"].map(|sign| format!("{sign}{owner}{}", variable.name))),
         );
     }
+
     let [s, t] = [0, 1].map(|_| format!("{name}.{}", random.pick(&states)));
     let [a, b, c] = [0, 1, 2].map(|_| random.pick(&atoms).clone());
     let forms = [

@@ -43,6 +43,7 @@ fn broken_models_are_rejected() {
     let leaf = TypeId::new(1);
     let root = PredicateId::new(0);
     let predicate = PredicateId::new(1);
+
     let texts = [
         (rejected(|s| s.root = predicate), "Leaves: the system has parameters"),
         (
@@ -91,6 +92,7 @@ fn broken_models_are_rejected() {
         ),
         (rejected(|s| s.rules[leaves].head = root), "Leaves.1: 1 parameters instead of 0"),
     ];
+
     for (found, expected) in texts {
         assert_eq!(found, expected);
     }

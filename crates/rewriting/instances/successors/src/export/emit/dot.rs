@@ -24,6 +24,7 @@ fn write(instance: &ExportedInstance<'_>) -> String {
     let heading = instance.heading()
         + "\nCircles are component states, dots mark the initial states, and boxes are transitions.\n  \
          fdp -Tsvg FILE -o net.svg   (keeps neighbors close; use dot for a layered layout)\n";
+
     let mut graph = Graph::directed(system.name(), &heading);
     let fonts = [("fontname", "Helvetica"), ("fontsize", "12")];
     graph.defaults(
@@ -32,6 +33,7 @@ fn write(instance: &ExportedInstance<'_>) -> String {
     );
     graph.defaults("node", &[("fontname", "Helvetica"), ("fontsize", "10")]);
     graph.defaults("edge", &[("arrowsize", "0.7")]);
+
     for (id, component) in net.components().enumerate() {
         let origin = instance.component_origin(component, &preorder);
         graph.begin_cluster(
@@ -55,6 +57,7 @@ fn write(instance: &ExportedInstance<'_>) -> String {
                 ("fillcolor", "white"),
             ],
         );
+
         for (state, definition) in system.types[component.component_type].states.enumerate() {
             let token = if state == component.initial { "\n●" } else { "" };
             let label = format!("{}{token}", definition.name);
@@ -62,6 +65,7 @@ fn write(instance: &ExportedInstance<'_>) -> String {
         }
         graph.end_cluster();
     }
+
     graph.defaults(
         "node",
         &[
@@ -72,11 +76,13 @@ fn write(instance: &ExportedInstance<'_>) -> String {
             ("fillcolor", "lightblue"),
         ],
     );
+
     for (id, transition) in net.transitions().enumerate() {
         let number = format!("t{}", id.index() + 1);
         let label = label(instance, id);
         let origin = instance.origin(id, &preorder);
         graph.node(&number, &[("label", &label), ("tooltip", &origin)]);
+
         for m in &transition.moves {
             let [from, to] =
                 [m.from, m.to].map(|state| format!("p{}", net.place(m.component, state).index() + 1));
@@ -88,6 +94,7 @@ fn write(instance: &ExportedInstance<'_>) -> String {
             }
         }
     }
+
     graph.finish()
 }
 

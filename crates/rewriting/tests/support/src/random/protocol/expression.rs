@@ -318,6 +318,7 @@ impl Generator {
         if self.uses_notation() {
             return self.notation_statement();
         }
+
         match self.random.below(14) {
             0..=1 if depth > 0 => {
                 let condition = self.condition(1);
@@ -329,6 +330,7 @@ impl Generator {
                 };
                 Some(format!("if {condition} {then}{otherwise}"))
             }
+
             2..=4 if depth > 0 && self.may_quantify() => {
                 let variable = self.variable(|_| true)?;
                 let owner = if self.scope.is_port { None } else { variable.owner.map(Type::Component) };
@@ -340,12 +342,14 @@ impl Generator {
                     format!("for {binder} {body}")
                 }))
             }
+
             5 => {
                 let ty = self.variable(|_| true)?.ty;
                 let value = self.value(ty, Absence::Faulty, 1)?;
                 let assignment = format!("let {} = {value};", self.bind(ty).name);
                 Some(assignment + " " + &self.retry(Self::assignment).unwrap_or_default())
             }
+
             6 if depth > 0 => self.tested(|own, test| format!("if {test} {}", own.block(0))),
             7 if !self.scope.is_port => {
                 let kind = self.kind();
@@ -359,6 +363,7 @@ impl Generator {
                     format!("{owner}.state := {};", self.state(kind))
                 })
             }
+
             _ => self.assignment(),
         }
     }

@@ -126,12 +126,14 @@ impl Generator {
     fn error_condition(&mut self) -> String {
         let first = self.state(0);
         let second = self.state(0);
+
         match self.random.below(8) {
             0 => format!(
                 "(#{first} + #A.{second} {} {})",
                 self.random.pick(&[">=", ">", "==", "!=", "<", "<="]),
                 self.random.pick(&[1, 2, 3, 9])
             ),
+
             1..=4 => {
                 let mut relations = vec!["left of", "right of", "above", "below", "meets", "meets", "meets"];
                 if self.topology != Topology::Clique {
@@ -142,6 +144,7 @@ impl Generator {
                 }
                 format!("(some {first} {} some {second})", self.random.pick(&relations))
             }
+
             _ => {
                 let mut atoms = vec![
                     "u next w",
@@ -160,6 +163,7 @@ impl Generator {
                 if self.topology == Topology::Clusters {
                     atoms.push("w in Cluster");
                 }
+
                 let [quantifier, connective, sign, atom] =
                     [&["ex1", "all1"][..], &["&", "|", "=>", "<=>"], &["", "!"], &atoms]
                         .map(|words| *self.random.pick(words));

@@ -192,12 +192,14 @@ fn check_types(system: &System) {
         system.predicates.iter().map(|predicate| vec![BTreeSet::new(); predicate.parameters.len()]).collect();
     let mut variables: IndexVec<RuleId, Sets> =
         system.rules.iter().map(|rule| vec![BTreeSet::new(); rule.variables.len()]).collect();
+
     let is_owned = |predicate: PredicateId, position: usize| {
         system.predicates[predicate].parameters[position].ownership == Ownership::Owned
     };
     let size = |sets: &IndexVec<PredicateId, Sets>, others: &IndexVec<RuleId, Sets>| -> usize {
         sets.iter().chain(others.iter()).flatten().map(BTreeSet::len).sum()
     };
+
     loop {
         let before = size(&parameters, &variables);
         for (id, rule) in system.rules.enumerate() {
@@ -210,6 +212,7 @@ fn check_types(system: &System) {
                     variables[id][position].extend(found);
                 }
             }
+
             for atom in &rule.atoms {
                 match atom {
                     Atom::Instance(instance) => {
@@ -229,10 +232,12 @@ fn check_types(system: &System) {
                 }
             }
         }
+
         if size(&parameters, &variables) == before {
             break;
         }
     }
+
     for (id, predicate) in system.predicates.enumerate() {
         for (parameter, expected) in predicate.parameters.iter().zip(&parameters[id]) {
             assert!(parameter.types.iter().eq(expected), "{}", predicate.name);

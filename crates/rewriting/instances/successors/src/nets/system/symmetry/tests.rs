@@ -114,8 +114,10 @@ fn an_orbit_has_one_representative() {
              + give(a) enter(y) + give(b) enter(v)>
             (Leaf(u), Hub(a), Leaf(x), Leaf(w), Hub(h), Leaf(z), Hub(b), Leaf(v), Leaf(y));"
     );
+
     let mut random = Random::new(1);
     let mut number = |bound| random.below(bound);
+
     for (text, size, groups) in [(CHAINS, 9, 3), (two_levels.as_str(), 22, 3), (tangled.as_str(), 9, 2)] {
         let system = load(text).system.expect("a system");
         let net = unfold(&system, &trees(&system, size).next().expect("an instance"));
@@ -124,17 +126,20 @@ fn an_orbit_has_one_representative() {
         let outermost = symmetry.families().last().expect("a family");
         assert_eq!(outermost.groups.len(), groups, "{:?}", symmetry.families());
         assert!(outermost.groups[0].len() > 1, "{:?}", symmetry.families());
+
         let mut keys = Vec::new();
         let mut normal = |mut state: [u64; 1]| {
             symmetry.normalize(&layout, &mut state, &mut keys);
             state
         };
+
         for _ in 0..500 {
             let counts = net.components().iter().map(|component| component.state_count);
             let marking = counts.map(|count| StateId::new(number(count))).collect();
             let mut state: [u64; 1] = layout.pack(&marking);
             let representative = normal(state);
             assert_eq!(normal(representative), representative, "{text}");
+
             for _ in 0..5 {
                 let family = &symmetry.families()[number(symmetry.families().len())];
                 let pair = [number(family.groups.len()), number(family.groups.len())];
