@@ -158,6 +158,7 @@ impl Model for Counters {
 
     fn define(&mut self, text: &SourceFile, _: Option<Kind>) -> Defined {
         let id = PropertyId::new(self.properties.len());
+        // A rule or a blank line is a valid declaration too, but adds no property.
         match self.declare(&text.text, None) {
             Some(()) if self.properties.len() > id.index() => {
                 Defined { property: Some(id), diagnostics: Vec::new() }

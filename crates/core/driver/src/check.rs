@@ -32,6 +32,9 @@ const SLICES_MS: [u64; 3] = [40, 400, 2_000];
 /// The maximum number of properties of one group that get a time slice of their own.
 const MAX_SLICED: usize = 12;
 
+/// The length from which a time slice goes only to whole groups, and not to their single properties.
+const LONG_SLICE: Duration = Duration::from_secs(1);
+
 /// The name of the property that no runtime error is reachable, in every language that has such errors.
 const FAULT: &str = "fault";
 
@@ -243,8 +246,7 @@ impl Run<'_, '_> {
             let (requested, implied): (Group, Group) =
                 group.iter().partition(|id| self.results.requested.contains(id));
             // The provers for all sizes take turns by themselves, but a search of one system holds up its whole group.
-            let is_divisible =
-                requested.len() > 1 && self.model.family().is_none() && length < Duration::from_secs(1);
+            let is_divisible = requested.len() > 1 && self.model.family().is_none() && length < LONG_SLICE;
             // The last open group cannot delay any other, so it needs no slice.
             if open.is_empty() && position + 1 == count && !is_divisible {
                 return Ok(vec![group]);
@@ -253,13 +255,17 @@ impl Run<'_, '_> {
                 continue;
             }
 
-            for &id in requested.iter().take(if is_divisible { MAX_SLICED } else { 0 }) {
-                if !self.results.finished.contains(&id) {
-                    self.run_slice(&[&[id], implied.as_slice()].concat(), length)?;
+            if is_divisible {
+                for &id in requested.iter().take(MAX_SLICED) {
+                    if !self.results.finished.contains(&id) {
+                        self.run_slice(&[&[id], implied.as_slice()].concat(), length)?;
+                    }
                 }
             }
+
             group.retain(|id| !self.results.finished.contains(id));
-            if group != implied {
+            let has_open_request = group != implied;
+            if has_open_request {
                 open.push(group);
             }
         }
@@ -290,12 +296,14 @@ impl Run<'_, '_> {
         Ok(())
     }
 
+    /// Gives each group an equal share of the remaining time, and then the time that is left to those that timed out.
     fn share_time(&mut self, groups: &[Group]) -> Result<(), Failure> {
         let mut retries = Vec::new();
         for (position, group) in groups.iter().enumerate() {
             let begin = Instant::now();
             let open = groups.len() - position;
             let results = self.decide_fairly(group, open)?;
+            // The processes of a cluster must run the same searches, so the clock of one must not start another.
             let may_retry = self.options.cluster.is_none() && self.budget.check().is_ok();
             let (timed_out, done): (Vec<_>, Vec<_>) =
                 results.into_iter().partition(|(_, decided)| may_retry && has_timed_out(decided));
@@ -304,6 +312,7 @@ impl Run<'_, '_> {
                 retries.push((timed_out, begin.elapsed()));
             }
         }
+
         let count = retries.len();
         for (position, (mut results, spent)) in retries.into_iter().enumerate() {
             let budget = self.share(count - position);
@@ -407,7 +416,9 @@ impl Results<'_, '_> {
         };
         self.blames_runtime_error |=
             matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::RuntimeError);
+
         match result.verdict() {
+            // A property that was not requested can be part of several searches, but is reported once.
             Verdict::Violated if !self.requested.contains(&id) && !self.unrequested.insert(id) => return,
             Verdict::Violated => self.budget.progress.record(&result.property.name, Outcome::Violated),
             _ if !self.requested.contains(&id) => return,
@@ -419,6 +430,7 @@ impl Results<'_, '_> {
         if self.requested.contains(&id) {
             self.finished.insert(id);
         }
+
         result.warnings.retain(|warning| {
             !self
                 .warnings

@@ -186,6 +186,7 @@ fn over_inputs<'p, 's>(problem: &'p Problem<'s>, mut inputs: Vec<Input<'p, 's>>)
                 Err(Ending::Declined(Some(obstacle))) => task.note(obstacle.clone()),
                 Err(Ending::Declined(None) | Ending::Exhausted) => {}
             }
+            // The scheduler must not give up the method while one of its inputs can go on.
             if let Err(latest) = attempt {
                 ending = std::cmp::max_by_key(ending, latest, Ending::prospect);
             }

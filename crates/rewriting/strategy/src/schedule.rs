@@ -56,6 +56,7 @@ pub fn solve<'s>(
     budget: &Budget,
     report: Report<'_, 's>,
 ) -> Result<Vec<Task<'s>>, Invalid> {
+    // The premise follows the selected properties, so their number is also its position.
     let selected = ids.len();
     let ids = &ids.iter().copied().chain(premise).collect_vec();
 
@@ -71,13 +72,14 @@ pub fn solve<'s>(
         if let Some(Ok(Decision::Violated(_))) = tasks[position].decision {
             problem.subject.announce_violation(tasks[position].property, budget);
         } else if tasks[position].decision.is_some() {
+            // A proof counts only with an initial state, which no method may have sought yet.
             problem.survey(budget)?;
         }
         report(&tasks[..ids.len()], position);
         Ok(())
     };
 
-    let mut typed = scheduler.tasks.iter().positions(|task| task.decision.is_some()).collect_vec();
+    let mut proved_by_types = scheduler.tasks.iter().positions(|task| task.decision.is_some()).collect_vec();
     let mut schedule = (0..MAX_ROUNDS).flat_map(slots);
     let mut missed = VecDeque::new();
     loop {
@@ -109,7 +111,7 @@ pub fn solve<'s>(
 
         // A proof by the types waits only for an initial state, which its report needs.
         if problem.has_found_start() {
-            for position in typed.drain(..) {
+            for position in proved_by_types.drain(..) {
                 announce(&scheduler.tasks, position)?;
             }
         }
@@ -125,7 +127,7 @@ pub fn solve<'s>(
     if scheduler.tasks[..selected].iter().any(Task::is_proved) {
         search_for_start(problem, budget)?;
     }
-    for position in typed {
+    for position in proved_by_types {
         announce(&scheduler.tasks, position)?;
     }
     scheduler.tasks.truncate(ids.len());
@@ -136,6 +138,7 @@ pub fn solve<'s>(
 fn search_for_start(problem: &Problem<'_>, budget: &Budget) -> Result<(), Invalid> {
     let row = TABLE.iter().position(|row| row.name == "search").expect("the table has this method");
     let (mut first, last) = problem.sizes().into_inner();
+    // The search notes initial states on its way. No state violates this goal, so no counterexample ends it early.
     let never = Goal::Safety(Violation::Condition(truth(false)));
     let mut spent = 0;
     for round in 0..MAX_ROUNDS {
@@ -244,6 +247,7 @@ impl Allowance {
         // Without variables, sets of states nearly always give the proof. One round ahead, they have more work than clauses.
         let is_ahead =
             row.role == Role::SetProver && problem.subject.trivial.is_some() && slot.round + 1 < ROUNDS;
+        // The budget doubles, so `n` rounds add up to `2^n - 1` times the first.
         let budgets = first.saturating_mul((2 << (slot.round + usize::from(is_ahead))) - 1);
         row.share.map_or(Allowance::Unlimited, |share| Allowance::Units(budgets.saturating_mul(share)))
     }
@@ -382,6 +386,7 @@ impl<'p, 's> Scheduler<'p, 's> {
         let groups = self.groups(slot);
         for (done, due) in groups.iter().enumerate() {
             let state = &self.states[slot.row];
+            // A joint turn is charged in full to each of its tasks, so a sum would count it several times.
             let spent = match row.role {
                 Role::Solver => state.total,
                 _ => due.iter().filter_map(|position| state.spent.get(position)).copied().fold(0, u64::max),
@@ -402,8 +407,12 @@ impl<'p, 's> Scheduler<'p, 's> {
                 if !matches!(attempts[..], [Err(Ending::Diagnosed), ..]) {
                     return Ok(attempts);
                 }
+
+                // The method has stopped only so that its diagnosis is shown, and goes on with the rest of its turn.
                 if self.problem.is_watched {
-                    due.iter().try_for_each(|position| announce(&self.tasks, *position))?;
+                    for &position in due {
+                        announce(&self.tasks, position)?;
+                    }
                 }
                 Ok(self.call(slot.row, due, turn))
             });

@@ -160,12 +160,15 @@ impl Task {
                 }
             }
         }
-        let is_better = match why {
+
+        let replaces_result = match why {
             None => self.result.as_ref().is_none_or(|known| reason(known).is_some()),
+            // These reasons close the task, which a mere sample of the runs must not do.
             Some(Reason::RuntimeError | Reason::Bounded) => self.is_open() && method != Method::Random,
+            // If another engine gives up, the task must stay open for the next one.
             Some(_) => self.is_open() && method == Method::Explicit,
         };
-        if !is_better {
+        if !replaces_result {
             return;
         }
 
@@ -229,6 +232,7 @@ pub(super) fn decide(
     take_turns::<_, _, Failure>(table, |turn| {
         let is_useful = match turn.method {
             Method::Z3 => has_z3 && !is_supported,
+            // Without another engine to alternate with, a limited turn would only repeat a part of the full one.
             Method::Explicit => is_supported || has_z3 || turn.work.is_none(),
             _ => is_supported,
         };
@@ -241,6 +245,7 @@ pub(super) fn decide(
         let found = take(turn, &ids(&due), report)?;
         if turn.method == Method::Diagrams {
             let open = due.iter().zip(&found).filter(|(task, _)| task.is_open());
+            // A task that has taken this turn early is missing here, and may well be supported.
             is_supported = is_some_ahead
                 || open.filter_map(|(_, new)| reason(new)).any(|reason| reason != Reason::Unsupported);
         }
@@ -371,6 +376,7 @@ fn settle_faults(
         task.elapsed += fault.elapsed - earlier;
         match fault.verdict() {
             Verdict::Proved => {
+                // The earlier result is unknown, so the search is repeated, now without looking for runtime errors.
                 let turn = Turn::full(Method::Explicit);
                 task.update(turn, run(turn, &Options { is_fault_free: true, ..*options }, task.id)?);
             }

@@ -131,6 +131,7 @@ impl SetChecker<'_> {
     /// Checks a proof by cases.
     fn check_cases(&self, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
         let Certificate { proof, cases, .. } = certificate;
+        // Only the cases are checked, so an accepted certificate must not seem to claim more.
         if *proof != Proof::default() {
             let problem = "`proof` must be empty in a proof by cases".to_owned();
             return Err(Rejection::Case { index: 0, problem });

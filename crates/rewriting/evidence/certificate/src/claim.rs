@@ -86,6 +86,8 @@ pub fn claimed_property(text: &str) -> Option<String> {
 pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Claim, NoClaim> {
     // Messages quote strings from the file, so these must not contain control characters.
     let text = blank_json(text);
+
+    // Another version may have other fields. It should be rejected for its version, and not as unreadable.
     let header: Header = serde_json::from_str(&text)?;
     check::compare([
         ("format", header.format, FORMAT.to_owned()),
@@ -109,6 +111,7 @@ pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Clai
 
     match (goal, &document.proof) {
         (_, Some(proof)) => subject.check(name, goal, proof, budget)?,
+        // Its proof is `document.fault`, which has just been checked.
         (Goal::Safety(Violation::Fault), None) => {}
         (_, None) => return Err(inapplicable("it has no `proof`").into()),
     }
@@ -180,6 +183,7 @@ impl Subject<'_> {
             generalized.definitions.iter().map(|it| (it.name.as_str(), &it.goal)).collect();
         let subject =
             Subject { protocol: &generalized.protocol, properties: &properties, source: None, ..*self };
+        // `document.fault` is about the original model, but a runtime error in this one would make `proof` vacuous too.
         subject.check_safety(FAULT, &Violation::Fault, fault, budget)?;
         let obligation = generalization.obligation(name);
         subject.check(obligation, subject.goal(obligation)?, proof, budget)
@@ -235,6 +239,7 @@ impl Subject<'_> {
             }
 
             AnyProof::Extended { extension, proof } => {
+                // The lemmas and the induction of an extension are about liveness. Safety lemmas are in `Assuming`.
                 if !extension.lemmas.is_empty() || extension.induction.is_some() {
                     return Err(wrong_kind(name));
                 }
@@ -249,6 +254,7 @@ impl Subject<'_> {
                     .check_safety(name, &violation, proof, budget)
             }
 
+            // A relaxation only adds instances and initial states, so the proof covers all runs of the model.
             AnyProof::Relaxed { without, proof } => Subject { protocol: &without.apply(protocol), ..*self }
                 .check_safety(name, violation, proof, budget),
             AnyProof::Generalized { .. } => Err(nested_generalization()),
@@ -328,6 +334,8 @@ impl Subject<'_> {
                 let AnyProof::Ranking(rankings) = &**proof else {
                     return Err(wrong_kind(name));
                 };
+
+                // The monitors assume the lemmas without checking them.
                 for lemma in &extension.lemmas {
                     self.check_liveness(
                         &lemma.property,

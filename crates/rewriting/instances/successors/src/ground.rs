@@ -116,10 +116,13 @@ pub fn initial(instance: &Instance<'_>, budget: &Budget) -> Result<Command, NotB
             Initial::OneOf(values) => grounder.choose(Values::Listed(values.clone()), TRUE),
             _ => grounder.choose(values_of(instance, instance.slot_type(id)), TRUE),
         };
+        // There is no state before this command, so the `init` conditions must read the chosen value.
         grounder.slots[id] = value.clone();
         command.effects.push(Effect::Set(slot_variable(id), value));
     }
+
     let Term { value, fault } = grounder.junction(&instance.protocol.initial, false)?;
+    // A choice with a fault must pass the guard, or the fault would go unnoticed.
     let guard = conjuncts(any([fault.clone(), value]));
     Ok(Command { guard, fault, choices: grounder.choices, ..command })
 }
@@ -301,6 +304,7 @@ impl Grounder<'_> {
                 self.locals = vec![number(reference(component))];
                 let guard = self.term(guard)?;
                 let (effects, fault) = self.block(block, &is_chosen)?;
+                // A guard with a fault must not block the step, or the fault would go unnoticed.
                 ready.push(all([is_chosen.clone(), any([guard.fault.clone(), guard.value])]));
                 step.add_fault(all([is_chosen.clone(), any([guard.fault, fault])]));
                 step.command.effects.extend(conditional(is_chosen, effects, Vec::new()));

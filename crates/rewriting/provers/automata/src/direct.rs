@@ -122,6 +122,8 @@ impl<'e, 'a> Search<'e, 'a> {
 
         budget.progress.enter(Phase::Proving);
         let proved = run(session, &self.attempts, &mut self.findings, bounded_exploration);
+
+        // A limit on terms stops a query as if the work had run out, but resuming would not help.
         let failure = session.open.iter().find_map(|case| case.query.frame.extension.failure());
         if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
             return Outcome::Unsupported(limit.to_string());
@@ -282,17 +284,19 @@ impl<'e> Learner<'e, '_> {
     ) -> Result<QueryResult<Proof>, Stop> {
         let effort = *left;
         let result = loop {
-            let is_first = sets.is_empty();
+            let has_no_sets = sets.is_empty();
             let checked;
             let failing = match &query.without_sets {
-                WithoutSets::Failing(known) if is_first => known,
-                WithoutSets::Beyond(tried) if is_first && effort <= *tried => break QueryResult::Exhausted,
+                WithoutSets::Failing(known) if has_no_sets => known,
+                WithoutSets::Beyond(tried) if has_no_sets && effort <= *tried => {
+                    break QueryResult::Exhausted;
+                }
                 _ => {
                     let found = match self.check(&mut query.frame, sets, left) {
                         Ok(Ok(proof)) => break QueryResult::Proved(proof),
                         Ok(Err(failing)) => failing,
                         Err(Halt::Effort) => {
-                            if is_first {
+                            if has_no_sets {
                                 query.without_sets = WithoutSets::Beyond(effort);
                             }
                             break QueryResult::Exhausted;
@@ -300,7 +304,7 @@ impl<'e> Learner<'e, '_> {
                         Err(Halt::Stopped(stop)) => return Err(stop),
                     };
 
-                    if is_first {
+                    if has_no_sets {
                         query.without_sets = WithoutSets::Failing(found);
                         continue;
                     }
@@ -342,13 +346,13 @@ impl<'e> Learner<'e, '_> {
         let system = self.engine.system;
         let before = self.learned.len();
         let smallest = failing[0].tree.size();
-        let mut last = None;
+        let mut last_refuted = None;
 
         for derivation in failing {
             self.budget.check()?;
             // A set learned from another marking may refute this one too.
             if derivation.is_refuted(system, sets, &self.budget)? {
-                last = Some(derivation);
+                last_refuted = Some(derivation);
                 continue;
             }
 
@@ -400,13 +404,13 @@ impl<'e> Learner<'e, '_> {
                     self.learned.push((symbol, state));
                 }
             }
-            last = Some(derivation);
+            last_refuted = Some(derivation);
         }
 
         // Every failure should yield a new state. If it does not, an unknown result is better than an
         // infinite loop.
         debug_assert!(self.learned.len() > before);
-        Ok(if self.learned.len() > before { None } else { last.cloned() })
+        Ok(if self.learned.len() > before { None } else { last_refuted.cloned() })
     }
 
     /// Computes one fixpoint with the learned sets. Returns a proof, or markings that these sets do not
@@ -419,6 +423,7 @@ impl<'e> Learner<'e, '_> {
     ) -> Result<Result<Proof, Vec<Derivation>>, Halt> {
         let mut fixpoint = Fixpoint::new(frame, sets, self.engine.scale.batch);
         let failing = fixpoint.run(&self.budget, effort)?;
+        // If cells are missing, the absence of a failing marking proves nothing.
         fixpoint.frame.extension.check_complete()?;
         if failing.is_empty() {
             let needed = fixpoint.needed(&self.budget)?;
@@ -447,7 +452,8 @@ impl<'e> Learner<'e, '_> {
                 continue;
             }
             let Ok(sets) = self.sets(&fewer) else { return best };
-            let result = self.check(&mut query.frame, &sets, &mut u64::MAX.clone());
+            let mut unlimited = u64::MAX;
+            let result = self.check(&mut query.frame, &sets, &mut unlimited);
             self.interned = sets.into_interned();
             match result {
                 Ok(Ok(proof)) => {
