@@ -31,7 +31,7 @@ pub use paramcheck_base::limits::{Budget, Stop};
 pub use paramcheck_interface::{
     self as interface, Bounds, Bug, Fairness, Options, Schedule, Selection, Settings, Verdict,
 };
-pub use paramcheck_rewriting_check::mona_worker;
+pub use paramcheck_rewriting_adapter::mona_worker;
 
 #[cfg(doctest)]
 #[doc = include_str!("../docs/guides/library.md")]

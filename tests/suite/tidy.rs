@@ -221,9 +221,9 @@ fn a_language_reaches_the_engines_only_through_the_checker() {
         let mut engines = all[&format!("languages/{language}")].clone();
         // LAbS has its own successor function.
         engines.retain(|used| {
-            group(used) == "engines" && (language, used.as_str()) != ("labs", "engines/explicit")
+            group(used) == "finite" && (language, used.as_str()) != ("labs", "finite/explicit")
         });
-        assert!(engines.iter().eq(["engines/checker", "engines/program"]), "{language}: {engines:?}");
+        assert!(engines.iter().eq(["finite/checker", "finite/program"]), "{language}: {engines:?}");
     }
 }
 
@@ -298,7 +298,7 @@ fn building_or_testing_one_language_compiles_no_other() {
     let all = ["dependencies", "dev-dependencies"].into_iter().flat_map(dependencies);
     for (user, used) in all.filter(|(user, _)| user != ".") {
         for used in used {
-            let is_shared = ["core", "engines", "io", "tests"].contains(&group(&used));
+            let is_shared = ["core", "finite", "io", "tests"].contains(&group(&used));
             assert!(is_shared || group(&user) == group(&used), "{user} depends on the language {used}");
         }
     }
@@ -310,7 +310,7 @@ fn the_root_has_no_engine_as_a_dev_dependency() {
         let is_allowed = is_trusted(used)
             || used.contains("tests/")
             || used == "rewriting/strategy"
-            || used == "engines/program";
+            || used == "finite/program";
         assert!(is_allowed, "move the tests that need {used} to a crate");
     }
 }

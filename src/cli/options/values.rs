@@ -144,7 +144,7 @@ pub(super) fn parse_engine(text: &str) -> Result<String, String> {
 
 /// Checks the names at once, since the methods themselves may never be asked for a result.
 pub(super) fn parse_methods(list: &str) -> Result<String, String> {
-    let known = paramcheck_rewriting_check::method_names();
+    let known = paramcheck_rewriting_adapter::method_names();
     match list.split(',').find(|name| !known.iter().any(|method| method == name)) {
         Some(name) => Err(format!("there is no method `{name}`; give some of {}", known.join(", "))),
         None => Ok(list.to_owned()),

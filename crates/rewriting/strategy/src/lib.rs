@@ -1,5 +1,5 @@
 //! From a property of a rewriting system to a checked proof, a replayed counterexample, or the reasons why there is
-//! neither. The crate `check` reports these results.
+//! neither. The crate `adapter` reports these results.
 //!
 //! For all sizes, [`schedule::solve`] lets the `methods` take turns on a [`Problem`](views::Problem). A method asks
 //! the problem for a view, such as its instances, a system without variables or a theory, and never for the kind of

@@ -7,7 +7,7 @@
 //! An interned instance is not grounded, but [`interpreted`].
 //! An instance without variables has a faster encoding as a Petri net: see [`nets`] and [`export`].
 //!
-//! Nothing here is trusted: the crate `check` replays every counterexample on the reference semantics.
+//! Nothing here is trusted: the crate `adapter` replays every counterexample on the reference semantics.
 
 pub mod export;
 pub mod ground;

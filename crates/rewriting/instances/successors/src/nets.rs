@@ -1,7 +1,7 @@
 //! The exploration of the nets that the crate `unfolding` builds.
 //!
 //! [`system`] turns an instance into a transition system, searches it, and replays traces.
-//! Proofs for all sizes are in the crates `automata` and `check`.
+//! Proofs for all sizes are in the crates `automata` and `adapter`.
 //!
 //! # Example
 //!

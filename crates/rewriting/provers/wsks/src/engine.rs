@@ -5,7 +5,7 @@
 //! same [strategy](paramcheck_rewriting_automata::strategy) as in the direct engine. Nothing is learned between
 //! formulas. Proofs trust MONA: there is no certificate, only a record of the queries ([`QueryRecord`]).
 //!
-//! See [`query`](crate::query) for formulas, [`crate::mona`] for automata, and the crate `check` for the
+//! See [`query`](crate::query) for formulas, [`crate::mona`] for automata, and the crate `adapter` for the
 //! handling of potential counterexamples.
 
 use std::time::Duration;

@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::interpreter::CommandInterpreter;
 use paramcheck_interface::{About, End, Language, Model, Settings, Trace, Wait};
-use paramcheck_rewriting_check::Rewriting;
+use paramcheck_rewriting_adapter::Rewriting;
 use paramcheck_rewriting_test_support::random::{self, arrays, blocks, locks, optional, tokens};
 use paramcheck_test_support::picture::{check_frame, check_texts, groups, read, title, try_draw, walk};
 use paramcheck_test_support::scale::{assert_enough, seeds};

@@ -17,5 +17,5 @@ mod suite {
 
     /// The languages under test.
     static ALL: &[&dyn paramcheck_interface::Language] =
-        &[&paramcheck_rewriting_check::Rewriting, &paramcheck_rewriting_check::Cubicle];
+        &[&paramcheck_rewriting_adapter::Rewriting, &paramcheck_rewriting_adapter::Cubicle];
 }

@@ -17,7 +17,7 @@
 //! | a concrete run for a run of the quotient under symmetry | [`lift`](lift::lift) |
 //!
 //! The searches see a language through trait objects, so they are compiled here and not once per language. Their
-//! results are not trusted: the crate `check` replays runs, and the crate `reference` rechecks proofs.
+//! results are not trusted: the crate `adapter` replays runs, and the crate `reference` rechecks proofs.
 
 pub mod automaton;
 pub mod best_first;

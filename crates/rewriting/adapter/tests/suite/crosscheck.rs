@@ -68,7 +68,7 @@ fn false_verdicts_are_contradicted() {
     let [fair, unfair] = [None, no_fairness].map(|fairness| {
         let source = Arc::new(corpus::read("tests/cases/rewriting/liveness/root-lock.rws"));
         let settings = Settings { fairness, ..Settings::default() };
-        paramcheck_rewriting_check::Rewriting.load(source, &settings, &budget).model.unwrap()
+        paramcheck_rewriting_adapter::Rewriting.load(source, &settings, &budget).model.unwrap()
     });
     let position = fair.properties().iter().position(|property| property.name == "settles").unwrap();
     let [mut proved, violated] = [&fair, &unfair].map(|model| {
