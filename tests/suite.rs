@@ -15,6 +15,8 @@ mod common;
 #[cfg(test)]
 mod suite {
     mod book;
+    #[cfg(feature = "thorough")]
+    mod cache;
     mod cli;
     mod conformance;
     #[cfg(feature = "thorough")]

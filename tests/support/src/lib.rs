@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, reason = "this is test code")]
 
 pub mod attempts;
+pub mod cache;
 pub mod corpus;
 pub mod damaged;
 pub mod dialogue;

@@ -2,8 +2,10 @@
 //!
 //! Each slot is a field. Opaque values are numbered by their first occurrence and ordered values by their rank, so
 //! equivalent states are equal. The conjuncts of a guard that test one small field are compiled into [`Cubes`], which
-//! finds the candidate commands 64 at a time. The action of a step is the number of its command.
+//! finds the candidate commands 64 at a time. The action of a step is the number of its command. The module `cache`
+//! saves most evaluations of the candidates.
 
+mod cache;
 pub mod decide;
 mod frame;
 mod outcomes;
@@ -18,6 +20,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use cache::{CachedCondition, Memory, Outcome, Tree, Visit};
 use frame::Frame;
 use itertools::Itertools;
 pub use outcomes::Scratch;
@@ -85,6 +88,12 @@ pub struct Interpreter {
     /// The commands in the form in which they run.
     compiled: Vec<Compiled>,
     cubes: Cubes,
+    /// The cached outcomes of each command.
+    trees: Vec<Tree<Box<[Outcome]>>>,
+    /// The condition under which a state itself has a fault.
+    fault: CachedCondition,
+    /// The memory of the cache.
+    memory: Arc<Memory>,
     /// For each slot, whether it holds an opaque or ordered value.
     is_sorted: IndexVec<VariableId, bool>,
     /// The number of choices that each definition needs.
@@ -155,8 +164,13 @@ impl Interpreter {
         for (id, sort) in program.sorts.enumerate() {
             sorts.push(SortSlots { is_ordered: *sort == Sort::Ordered, slots: program.slots_of(id) });
         }
+        let layout = layout(&program, &sorts);
+        let memory = Memory::new(cache::MAX_BYTES);
         let mut system = Interpreter {
-            layout: layout(&program, &sorts),
+            trees: program.commands.iter().map(|_| Tree::new(&memory)).collect(),
+            fault: CachedCondition::new(&program.fault, &layout, &memory),
+            memory,
+            layout,
             initial: Vec::new(),
             sorts,
             budget: budget.clone(),
@@ -225,7 +239,8 @@ impl Interpreter {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Action, Option<Packed>) -> ControlFlow<()>,
     ) -> Expanded {
-        self.expand_some(from, scratch, |_| true, &mut |command, target, _| each(command as Action, target))
+        let visit = Visit::new(self, from, scratch);
+        self.run_commands(visit, |_| true, &mut |command, target, _| each(command as Action, target))
     }
 
     /// Like [`Interpreter::expand`], for the commands that are `wanted`. `each` also gets the values of slots and choices.
@@ -237,34 +252,40 @@ impl Interpreter {
         wanted: impl Fn(usize) -> bool,
         each: &mut impl FnMut(usize, Option<Packed>, &mut Frame) -> ControlFlow<()>,
     ) -> Expanded {
-        self.enter(from, scratch);
-        if scratch.frame.holds(self, &self.program.fault) {
+        let mut visit = Visit::new(self, from, scratch);
+        visit.unpack();
+        self.run_commands(visit, wanted, each)
+    }
+
+    /// Runs the commands that are `wanted`. `each` gets a frame as in [`Visit::outcomes`].
+    #[inline]
+    fn run_commands(
+        &self,
+        mut visit: Visit<'_>,
+        wanted: impl Fn(usize) -> bool,
+        each: &mut impl FnMut(usize, Option<Packed>, &mut Frame) -> ControlFlow<()>,
+    ) -> Expanded {
+        if self.fault.holds(&mut visit) {
             return Expanded::halted(Halt::Fault(None, RUNTIME_ERROR));
         }
 
         let mut expanded = Expanded::default();
         for group in 0..self.cubes.groups() {
-            for bit in ones(self.cubes.holding_in(group, from)) {
+            for bit in ones(self.cubes.holding_in(group, visit.state())) {
                 let number = group * 64 + bit;
                 if !wanted(number) {
                     continue;
                 }
                 let compiled = &self.compiled[number];
                 let before = expanded.enabled;
-                let flow = self.outcomes(
-                    &self.program.commands[number],
-                    compiled,
-                    from,
-                    scratch,
-                    &mut |target, frame| {
-                        expanded.enabled += 1;
-                        if target.is_none() {
-                            expanded.halt =
-                                expanded.halt.or(Some(Halt::Fault(Some(number as Action), RUNTIME_ERROR)));
-                        }
-                        each(number, target, frame)
-                    },
-                );
+                let flow = visit.outcomes(number, &mut |target, frame| {
+                    expanded.enabled += 1;
+                    if target.is_none() {
+                        expanded.halt =
+                            expanded.halt.or(Some(Halt::Fault(Some(number as Action), RUNTIME_ERROR)));
+                    }
+                    each(number, target, frame)
+                });
                 // Reading first keeps the threads from contending for the flag.
                 if expanded.enabled > before && !compiled.was_enabled.load(Ordering::Relaxed) {
                     compiled.was_enabled.store(true, Ordering::Relaxed);
@@ -344,10 +365,19 @@ impl Interpreter {
         if error.if_live == FALSE {
             return StateGoal::of_dead(|state| self.holds(&error.if_dead, state));
         }
-        let holds = |state: &Packed, is_dead| {
-            Some(self.holds(if is_dead { &error.if_dead } else { &error.if_live }, state))
+        let if_live = self.cached(&error.if_live);
+        let holds = move |state: &Packed, is_dead| {
+            if is_dead {
+                return Some(self.holds(&error.if_dead, state));
+            }
+            Some(if_live.holds(&mut Visit::new(self, state, &mut Scratch::default())))
         };
         StateGoal::new(holds).weighing(error.if_live.size() / 8)
+    }
+
+    /// Prepares a condition on slots that is evaluated in many states.
+    fn cached(&self, condition: &Expression) -> CachedCondition {
+        CachedCondition::new(condition, &self.layout, &self.memory)
     }
 }
 

@@ -39,6 +39,9 @@ impl FieldId {
 /// The bits of a chunk, at most.
 const CHUNK_BITS: u32 = 6;
 
+/// The maximum number of bits of a [`Digit`].
+const MAX_DIGIT_BITS: u32 = 4;
+
 /// The maximum number of values that are decoded by a table.
 const MAX_LISTED: u64 = 1 << 8;
 
@@ -75,6 +78,28 @@ impl Field {
     fn write(self, words: &mut [u64], code: u64) {
         let word = &mut words[self.word];
         *word = *word & !self.mask() | code << self.shift;
+    }
+}
+
+/// A few consecutive bits of a field, which can index a small table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Digit {
+    word: u32,
+    shift: u8,
+    /// The greatest value, all of whose bits are set.
+    ones: u8,
+}
+
+impl Digit {
+    /// The number of its values.
+    pub(crate) fn values(self) -> usize {
+        usize::from(self.ones) + 1
+    }
+
+    /// Its value in a state.
+    #[inline]
+    pub(crate) fn read(self, words: &[u64]) -> usize {
+        (words[self.word as usize] >> self.shift) as usize & usize::from(self.ones)
     }
 }
 
@@ -313,6 +338,21 @@ impl Layout {
         for field in &self.varying {
             values[field.index()] = self.value(words, *field);
         }
+    }
+
+    /// The digits that make up a field, the most significant first.
+    pub(crate) fn digits(&self, field: FieldId) -> impl Iterator<Item = Digit> + use<> {
+        let Field { word, shift, bits, .. } = self.fields[field];
+        (0..bits).step_by(MAX_DIGIT_BITS as usize).rev().map(move |offset| {
+            let width = MAX_DIGIT_BITS.min(bits - offset);
+            Digit { word: word as u32, shift: (shift + offset) as u8, ones: (1 << width) - 1 }
+        })
+    }
+
+    /// Sets all bits of a field in `mask`, which has the words of a state.
+    pub(crate) fn mark(&self, mask: &mut [u64], field: FieldId) {
+        let field = self.fields[field];
+        mask[field.word] |= field.mask();
     }
 
     #[inline]

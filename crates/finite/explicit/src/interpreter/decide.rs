@@ -77,7 +77,7 @@ pub fn is_about_prefixes(goal: &Goal) -> bool {
 impl<'a> Decider<'a> {
     /// Prepares the searches. The name of the job in `limits` must determine the system and the goal.
     pub fn new(system: &'a Interpreter, limits: &Limits<'a>) -> Self {
-        let limits = Limits { counts_frontier: true, prefers_faults: true, ..*limits };
+        let limits = Limits { counts_frontier: true, prefers_faults: true, ..system.share_memory(limits) };
         Decider { system, limits, states: 0, by_symmetry: false, is_alone: false }
     }
 
@@ -271,7 +271,7 @@ impl Monitor for Awaits<'_> {
 pub fn count(system: &Interpreter, actions: &[usize], limits: &Limits<'_>) -> Reached {
     limits.budget.progress.enter(Phase::Exploring);
     let deadlock = StateGoal::of_dead(|state| !system.holds(&system.program.is_terminated, state));
-    breadth_first(&Transitions { system, actions }, &[deadlock.counted()], limits)
+    breadth_first(&Transitions { system, actions }, &[deadlock.counted()], &system.share_memory(limits))
 }
 
 /// The system that [`count`] explores.

@@ -5,6 +5,7 @@ use paramcheck_program::command::Firing;
 use paramcheck_program::expression::{DefinitionId, Expression, Reference};
 
 use super::Interpreter;
+use super::cache::Log;
 
 /// The values that expressions read.
 #[derive(Clone, Default)]
@@ -17,6 +18,8 @@ pub(super) struct Frame {
     state_version: u64,
     /// The version of the slots and the choices.
     version: u64,
+    /// The slots that have been used, while the cache learns from an evaluation.
+    pub(super) log: Option<Box<Log>>,
 }
 
 impl Frame {
@@ -44,11 +47,32 @@ impl Frame {
     /// Evaluates an expression that may have no value.
     #[inline]
     pub(super) fn partial(&mut self, system: &Interpreter, expression: &Expression) -> Option<i64> {
-        expression.value(&mut |atom| match atom {
+        if self.log.is_some() {
+            return self.logged(system, expression);
+        }
+        expression.value(&mut |atom| self.atom(system, atom))
+    }
+
+    /// Like [`Frame::partial`], but logs the slots. It is separate so that other evaluations do not pay for each atom.
+    #[cold]
+    fn logged(&mut self, system: &Interpreter, expression: &Expression) -> Option<i64> {
+        expression.value(&mut |atom| {
+            if let Reference::Variable(id) = atom
+                && id.index() < system.layout.field_count()
+            {
+                self.log_read(*id);
+            }
+            self.atom(system, atom)
+        })
+    }
+
+    #[inline]
+    fn atom(&mut self, system: &Interpreter, atom: &Reference) -> Option<i64> {
+        match atom {
             Reference::Variable(id) => Some(self.values[id.index()]),
             Reference::Defined(id) | Reference::Truth(id) => self.definition(system, *id),
             Reference::Element(..) | Reference::At(..) => None,
-        })
+        }
     }
 
     /// Evaluates an expression of a command.

@@ -54,6 +54,16 @@ impl Scratch {
         self.frame.values.resize(self.frame.values.len().max(slots + count), NONE);
         self.remaining.resize_with(self.remaining.len().max(count), Remaining::default);
     }
+
+    /// Sets the variables of a command's choices.
+    #[inline]
+    pub(super) fn choose_all(&mut self, system: &Interpreter, choices: &[i64]) {
+        let slots = system.layout.field_count();
+        self.reserve(slots, choices.len());
+        for (variable, value) in (slots..).zip(choices) {
+            self.frame.choose(variable, *value);
+        }
+    }
 }
 
 /// The values that a choice has yet to try: those of a range, and then the listed ones from last to first.
@@ -64,7 +74,7 @@ struct Remaining {
 }
 
 /// Either all outcomes have been listed, or the listing ends: with a halt, or because the caller has seen enough.
-type Flow = ControlFlow<Option<Halt>>;
+pub(super) type Flow = ControlFlow<Option<Halt>>;
 
 impl SortSlots {
     /// Numbers opaque values by their first occurrence, and ordered values by their rank. `order` is a buffer.
@@ -134,15 +144,23 @@ impl Interpreter {
             return Flow::Continue(());
         }
 
+        // Unrolling can save work, so hits must not delay it.
+        if compiled.unrolled.is_warming_up() {
+            scratch.frame.log = None;
+        }
+
         let mut depth = 0;
         let mut operations = 0;
         self.offer(command, depth, scratch)?;
         for tries in 1..compiled.max_tries {
-            if tries % TRIES_PER_CHECK == 0
-                && !scratch.is_unmetered
-                && let Err(stop) = self.budget.check()
-            {
-                return Flow::Break(Some(Halt::Stopped(stop)));
+            if tries % TRIES_PER_CHECK == 0 {
+                // A hit would not charge this work.
+                scratch.frame.log = None;
+                if !scratch.is_unmetered
+                    && let Err(stop) = self.budget.check()
+                {
+                    return Flow::Break(Some(Halt::Stopped(stop)));
+                }
             }
             let remaining = &mut scratch.remaining[depth];
             let Some(value) = remaining.range.next().or_else(|| remaining.listed.pop()) else {
@@ -201,6 +219,10 @@ impl Interpreter {
                 }
             }
             Values::Sort { sort, is_optional } => {
+                for slot in &self.sorts[*sort].slots {
+                    frame.log_read(*slot);
+                }
+
                 let is_same_sort = |earlier: &usize| command.choices[*earlier].values.sort() == Some(*sort);
                 let earlier =
                     (0..depth).filter(is_same_sort).map(|earlier| self.layout.field_count() + earlier);
@@ -254,13 +276,19 @@ impl Interpreter {
         for join in &command.joins {
             joining.values.clone_from(next);
             joining.renew(self);
+            // A slot that a join reads has either its old value, or one that follows from the slots logged so far.
+            joining.log = frame.log.take();
             fits &= self.apply(&self.program.joins[*join], joining, next, target.words_mut());
+            frame.log = joining.log.take();
         }
 
         if compiled.renames {
             for sort in &self.sorts {
                 sort.renumber(next, order);
                 for slot in &sort.slots {
+                    // The new number of a value depends on all slots of its sort.
+                    frame.log_read(*slot);
+                    frame.log_write(*slot);
                     fits &= self.set(target.words_mut(), slot.index(), next[slot.index()]);
                 }
             }
@@ -284,6 +312,7 @@ impl Interpreter {
                         *unpacked = value;
                     }
                     if !self.is_sorted[*slot] {
+                        frame.log_write(*slot);
                         fits &= self.set(target, slot.index(), value);
                     }
                 }

@@ -15,6 +15,7 @@ use paramcheck_program::goal::{Assumptions, Atom, StateCondition};
 use paramcheck_temporal::formula::Atom as AtomId;
 use paramcheck_temporal::letter::{Letter, set, words};
 
+use super::cache::{CachedCondition, Visit};
 use super::sorting::Sorting;
 use super::{Fired, Frame, Interpreter, Scratch};
 use crate::labeled::{AtomKind, Labeled, OnStep, Step, Strength};
@@ -44,7 +45,7 @@ pub struct Runs<'a> {
     has_endings: bool,
     keeps_last: bool,
     kinds: Vec<AtomKind>,
-    conditions: Vec<(AtomId, StateCondition)>,
+    conditions: Vec<StateAtom>,
     /// Whether some condition depends on whether the state is dead.
     reads_deadness: bool,
     /// Whether some atom is about enabled steps.
@@ -55,6 +56,14 @@ pub struct Runs<'a> {
     strengths: Vec<Strength>,
     /// The work of evaluating the atoms about a state.
     weight: usize,
+}
+
+/// An atom with a [`StateCondition`].
+struct StateAtom {
+    id: AtomId,
+    if_live: CachedCondition,
+    /// The condition for dead states, if it differs.
+    if_dead: Option<Expression>,
 }
 
 /// The atoms and units that select a command, each with its condition.
@@ -90,9 +99,14 @@ impl<'a> Runs<'a> {
     pub fn new(system: &'a Interpreter, atoms: &[Atom], assumptions: &Assumptions) -> Self {
         let mut commands = vec![Annotation::default(); system.program.commands.len()];
         let mut conditions = Vec::new();
+        let mut size = atoms.len();
         for (id, atom) in (0..).map(AtomId).zip(atoms) {
             match atom {
-                Atom::State(condition) => conditions.push((id, condition.clone())),
+                Atom::State(StateCondition { if_dead, if_live }) => {
+                    let if_dead = (if_dead != if_live).then(|| if_dead.clone());
+                    conditions.push(StateAtom { id, if_live: system.cached(if_live), if_dead });
+                    size = size.saturating_add(if_live.size());
+                }
                 Atom::Enabled(steps) => {
                     for (command, condition) in steps {
                         commands[*command].if_enabled.push((id, condition.clone()));
@@ -124,13 +138,9 @@ impl<'a> Runs<'a> {
             has_endings: !assumptions.optional.is_empty(),
             keeps_last: assumptions.keeps_last,
             kinds: atoms.iter().map(Atom::kind).collect(),
-            reads_deadness: conditions.iter().any(|(_, condition)| condition.if_dead != condition.if_live),
+            reads_deadness: conditions.iter().any(|atom| atom.if_dead.is_some()),
             reads_guards: commands.iter().any(|command| !command.if_enabled.is_empty()),
-            weight: conditions
-                .iter()
-                .map(|(_, condition)| condition.if_live.size())
-                .fold(atoms.len(), usize::saturating_add)
-                / 8,
+            weight: size / 8,
             conditions,
             commands,
             strengths: assumptions.units.iter().map(|unit| unit.fairness.into()).collect(),
@@ -187,12 +197,8 @@ impl<'a> Runs<'a> {
         let Some(Firing { command, choices }) = step else { return Ok((in_state, None)) };
 
         let scratch = &mut buffers.source.scratch;
-        let slots = self.system.layout.field_count();
         self.system.enter(state, scratch);
-        scratch.reserve(slots, choices.len());
-        for (variable, value) in (slots..).zip(choices) {
-            scratch.frame.choose(variable, *value);
-        }
+        scratch.choose_all(self.system, choices);
         self.select(&self.commands[*command].if_taken, &mut scratch.frame, &mut of_step)?;
         Ok((in_state, Some(of_step)))
     }
@@ -373,11 +379,16 @@ impl Labeled for Runs<'_> {
 
         let is_dead =
             self.reads_deadness && unless_cut(self.first_step(state, scratch, &|_| true))?.is_dead();
-        self.system.enter(state, scratch);
-        for (atom, StateCondition { if_dead, if_live }) in &self.conditions {
-            let value = scratch.frame.partial(self.system, if is_dead { if_dead } else { if_live });
-            if value.ok_or(Halt::Fault(None, NO_VALUE))? != 0 {
-                set(letter, *atom);
+        let mut visit = Visit::new(self.system, state, scratch);
+        for atom in &self.conditions {
+            let truth = match &atom.if_dead {
+                Some(if_dead) if is_dead => {
+                    visit.unpack().frame.partial(self.system, if_dead).map(|value| value != 0)
+                }
+                _ => atom.if_live.truth(&mut visit),
+            };
+            if truth.ok_or(Halt::Fault(None, NO_VALUE))? {
+                set(letter, atom.id);
             }
         }
         Ok(())

@@ -52,6 +52,11 @@ impl Unrolled {
         }
         self.cases.get_or_init(|| unroll(system, command, checks)).as_deref()
     }
+
+    /// Whether runs are still counted.
+    pub(super) fn is_warming_up(&self) -> bool {
+        self.cases.get().is_none()
+    }
 }
 
 fn unroll(system: &Interpreter, command: &Command, checks: &[Vec<Expression>]) -> Option<Vec<Case>> {

@@ -198,6 +198,7 @@ pub(super) fn reach(
     // If the budget is exhausted here, the unreduced search reports it.
     let quotient =
         (reduction == Reduction::Symmetry).then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
+    let limits = system.share_memory(limits);
     let limits = &limits.part((&system.program, conditions.iter().flatten().collect_vec()));
     let mut reached = match &quotient {
         Some(quotient) => breadth_first(quotient, &goals, &limits.part("symmetry")),

@@ -156,7 +156,7 @@ impl Searchable for ProtocolSystem {
         limits: &Limits<'_>,
     ) -> Result<Report, NotBuilt> {
         let runs = runs(instance, self, question.atoms, question.assumption, limits.budget)?;
-        let mut report = question.decide(&runs, limits);
+        let mut report = question.decide(&runs, &self.share_memory(limits));
         if let SearchResult::Violated(run) = &mut report.result {
             *run = without_choices(runs.fired(run));
         }
