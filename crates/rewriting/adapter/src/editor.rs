@@ -47,6 +47,8 @@ const DATA_TYPE: SymbolKind = SymbolKind::new("type", Category::Enum);
 const VALUE: SymbolKind = SymbolKind::new("enumeration value", Category::EnumMember);
 const CONSTANT: SymbolKind = SymbolKind::new("constant", Category::Constant);
 const DEFINITION: SymbolKind = SymbolKind::new("definition", Category::Function);
+const PROCEDURE: SymbolKind = SymbolKind::new("procedure", Category::Function);
+const VARIANT: SymbolKind = SymbolKind::new("variant", Category::EnumMember);
 const ACTION: SymbolKind = SymbolKind::new("action", Category::Function);
 const SHARED: SymbolKind = SymbolKind::new("shared variable", Category::Variable);
 const FIELD: SymbolKind = SymbolKind::new("variable", Category::Field);
@@ -167,6 +169,7 @@ impl<'a> Indexer<'a> {
             Item::Response(response) => self.builder.announce(LIVENESS, "", &response.name),
             Item::Type(definition) => self.builder.announce(DATA_TYPE, "", &definition.name),
             Item::Definition(definition) => self.builder.announce(DEFINITION, "", &definition.name),
+            Item::Procedure(procedure) => self.builder.announce(PROCEDURE, "", &procedure.name),
             Item::Action(action) => self.builder.announce(ACTION, "", &action.name),
             Item::Component(component) => {
                 let owner = component.name.text.as_str();
@@ -249,6 +252,7 @@ impl<'a> Indexer<'a> {
             Item::Shape(shape) => self.shape(shape),
             Item::Constant(constant) => self.definition(CONSTANT, constant),
             Item::Definition(definition) => self.definition(DEFINITION, definition),
+            Item::Procedure(procedure) => self.procedure(procedure),
             Item::Type(definition) => self.type_definition(definition),
             Item::Variables(variables) => self.declare_variables(variables),
             Item::Initial(constraint) | Item::Final(constraint) | Item::Assumption(constraint) => {

@@ -2,6 +2,7 @@
 //!
 //! The variables of a trace are the [entries](Entry) of the instance.
 
+mod calls;
 mod condition;
 mod invariants;
 pub(crate) mod termination;
@@ -208,7 +209,8 @@ impl<'a> Reference<'a> {
             protocol.port_transitions[*transition].body.visit(&mut note);
         }
 
-        let is_read = |entry: &Entry| read.contains(&self.instance.slots[entry.first].variable);
+        let is_read =
+            |entry: &Entry| self.instance.entry_variables(*entry).iter().any(|id| read.contains(id));
         self.entries.iter().positions(|entry| entry.is_set && is_read(entry)).collect()
     }
 
@@ -258,7 +260,9 @@ impl<'a> Reference<'a> {
     /// Describes the fault of a step, as in ``Thread#1 wake -> idle: `next.locked`, but Thread#1.next is none``.
     fn describe(&self, state: &State, step: &Step, fault: &Fault) -> String {
         let place = excerpt(Rewriting, &self.model.core.source.text, fault.span);
-        format!("{}: at `{place}`, {}", self.instance.step_name(state, step), fault.problem)
+        let call = self.span(step).and_then(|step| calls::leading_to(self.model, step, fault.span));
+        let call = call.map(|call| format!(" in {call}")).unwrap_or_default();
+        format!("{}: at `{place}`{call}, {}", self.instance.step_name(state, step), fault.problem)
     }
 
     /// The end of a counterexample whose last state is `last`.

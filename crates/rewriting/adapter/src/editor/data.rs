@@ -7,8 +7,8 @@ use paramcheck_interface::editor::SymbolKind;
 use paramcheck_rewriting_protocol::lower::Function;
 use paramcheck_rewriting_syntax::ast::CountTerm;
 use paramcheck_rewriting_syntax::ast::data::{
-    Behavior, Block, Definition, Expression, Fields, Kind, ModelParameters, NamedValue, Operator,
-    StatementKind, Type, TypeBody, TypeDefinition, Variables,
+    Behavior, Block, Definition, Expression, Fields, Kind, ModelParameters, NamedValue, Operator, Procedure,
+    StatementKind, Type, TypeBody, TypeDefinition, Variables, Variant,
 };
 use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
@@ -16,7 +16,7 @@ use paramcheck_text::source::Span;
 use super::environment::{Entity, STATE_VARIABLE, TypeName};
 use super::{
     DATA_TYPE, DEFINITION, ERROR, FIELD, INVARIANT, Indexer, LINK, LOCAL, MODEL_PARAMETER, PARAMETER,
-    RECORD_FIELD, SHARED, STATE, TYPE, VALUE,
+    PROCEDURE, RECORD_FIELD, SHARED, STATE, TYPE, VALUE, VARIANT,
 };
 
 impl<'a> Indexer<'a> {
@@ -30,6 +30,15 @@ impl<'a> Indexer<'a> {
         self.environment.entities.insert(("", &definition.name.text), Entity::new(kind, ty));
     }
 
+    pub(super) fn procedure(&mut self, procedure: &'a Procedure) {
+        self.builder.declare(PROCEDURE, "", &procedure.name, procedure.span);
+        for group in &procedure.parameters {
+            self.bind_typed(PARAMETER, &group.names, &group.domain);
+        }
+        self.block(&procedure.body);
+        self.environment.entities.insert(("", &procedure.name.text), Entity::new(PROCEDURE, None));
+    }
+
     pub(super) fn type_definition(&mut self, definition: &'a TypeDefinition) {
         self.builder.declare(DATA_TYPE, "", &definition.name, definition.span);
         let ty = match &definition.body {
@@ -39,6 +48,16 @@ impl<'a> Indexer<'a> {
             TypeBody::Record(all) => {
                 all.iter().for_each(|fields| self.declare_fields(definition, fields));
                 Some(definition.name.text.as_str())
+            }
+            TypeBody::Variants(variants) => {
+                let ty = Some(definition.name.text.as_str());
+                for Variant { name, fields } in variants {
+                    let symbol = self.builder.define(VARIANT, "", name);
+                    self.builder.quote(symbol, definition.span);
+                    fields.iter().for_each(|fields| self.declare_fields(definition, fields));
+                    self.environment.entities.insert(("", &name.text), Entity::new(VARIANT, ty));
+                }
+                ty
             }
             TypeBody::Alias(alias) => self.written_type(alias, definition.span),
         };
@@ -116,6 +135,10 @@ impl<'a> Indexer<'a> {
                     _ => self.environment.resolve(&name.text),
                 };
             }
+            Type::Variant(name, variant) => {
+                self.first_declared(&[DATA_TYPE], name);
+                return self.variant(variant);
+            }
             Type::Set(inner) | Type::Sequence(inner) | Type::Optional(inner) => {
                 return self.written_type(inner, declaration);
             }
@@ -166,6 +189,10 @@ impl<'a> Indexer<'a> {
                 StatementKind::Let(name, value) => {
                     let ty = self.value(value);
                     self.bind_local(LOCAL, name, ty, statement.span);
+                }
+                StatementKind::Call(name, arguments) => {
+                    self.first_declared(&[PROCEDURE], name);
+                    self.values(arguments);
                 }
                 StatementKind::If(branches, otherwise) => {
                     self.values(branches.iter().map(|(condition, _)| condition));
@@ -244,6 +271,23 @@ impl<'a> Indexer<'a> {
             }
             Kind::Count(term) => self.counted(term),
             Kind::Record(fields) => return self.record(fields),
+            Kind::Variant(name, fields) => {
+                let ty = self.variant(name);
+                self.field_values(ty, fields);
+                return ty;
+            }
+            Kind::Is(value, variant) => {
+                self.value(value);
+                self.variant(variant);
+            }
+            Kind::Let(name, parts) => {
+                let scope = self.builder.enter();
+                let ty = self.value(&parts[0]);
+                self.bind_local(LOCAL, name, ty, name.span.to(parts[0].span));
+                let ty = self.value(&parts[1]);
+                self.builder.leave(scope);
+                return ty;
+            }
             Kind::Set(_) | Kind::Binary(Operator::Arithmetic(_), _) => {
                 return self.compatible(None, expression.operands());
             }
@@ -293,11 +337,25 @@ impl<'a> Indexer<'a> {
         };
         let types = self.environment.types.keys().copied();
         let record = types.filter(|ty| fields.iter().all(|field| has_field(ty, field))).min();
+        self.field_values(record, fields);
+        record
+    }
+
+    fn field_values(&mut self, record: TypeName<'a>, fields: &'a [NamedValue]) {
         for NamedValue { name, value } in fields {
             let ty = record.and_then(|record| self.member(record, name));
             self.compatible(ty, [value]);
         }
-        record
+    }
+
+    /// Records a use of a variant, and returns its type.
+    fn variant(&mut self, name: &'a Ident) -> TypeName<'a> {
+        let &Entity { kind, ty, .. } = self.environment.entity("", &name.text)?;
+        if kind != VARIANT {
+            return None;
+        }
+        self.builder.mention(VARIANT, "", name);
+        ty
     }
 
     /// Records a name without a prefix, and returns its type. Words such as `self` are keywords only if the
@@ -332,7 +390,10 @@ impl<'a> Indexer<'a> {
 
     /// Records a use of a variable of `owner`, or of a global entity if `owner` is empty. Returns its type.
     fn member(&mut self, owner: &'a str, name: &'a Ident) -> TypeName<'a> {
-        let &Entity { kind, ty, .. } = self.environment.entity(owner, &name.text)?;
+        // A set counts as the type of its members, so a variant can follow that type, as in `net.reply`.
+        let Some(&Entity { kind, ty, .. }) = self.environment.entity(owner, &name.text) else {
+            return self.variant(name);
+        };
         if name.text == STATE_VARIABLE && self.automata.contains(owner) {
             self.environment.exposed.insert(owner);
         } else {

@@ -142,13 +142,14 @@ fn declarations(protocol: &Protocol, owner: Option<TypeId>) -> impl Iterator<Ite
         variable.owner == owner
             && !protocol.is_state(*id)
             && !protocol.is_auxiliary(*id)
-            && protocol.enclosing_flag(*id).is_none()
+            && protocol.enclosing_value(*id).is_none()
+            && protocol.set_parts(*id)[0] == *id
     });
     variables.map(|(id, variable)| {
         let indices =
             variable.indices[..protocol.dimensions(id)].iter().map(|ty| protocol.type_name(ty)).join(", ");
         let indices = if indices.is_empty() { indices } else { format!("[{indices}]") };
-        format!("var {}{indices}: {}", variable.name.trim_end_matches(FLAG), protocol.value_type_name(id))
+        format!("var {}{indices}: {}", protocol.written_name(id), protocol.value_type_name(id))
     })
 }
 

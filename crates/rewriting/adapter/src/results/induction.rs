@@ -201,7 +201,7 @@ impl Reporter<'_> {
             let name = |arguments| instance.origin_name(Some(self.state), Origin::Action(action), arguments);
             let mut names = alike.iter().take(MAX_NAMED).map(|(arguments, _)| name(arguments)).collect_vec();
             if alike.len() == choices {
-                names = vec![instance.protocol.actions[action].name.clone()];
+                names = vec![instance.protocol.case_name(action)];
             } else if alike.len() > MAX_NAMED {
                 names.push(format!("{} more", alike.len() - MAX_NAMED));
             }

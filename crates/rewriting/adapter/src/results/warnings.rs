@@ -212,23 +212,22 @@ pub(crate) fn idle_actions(
         return Vec::new();
     }
 
-    let unseen = model
-        .protocol
-        .actions
-        .enumerate()
-        .filter(|(id, action)| !enabled.contains(id) && !action.is_switched_off());
-    let mut idle =
-        unseen.map(|(_, action)| action).take(if is_expected { 1 } else { usize::MAX }).collect_vec();
+    let unseen = model.protocol.actions.enumerate().filter(|(id, action)| {
+        !model.protocol.cases(*id).any(|case| enabled.contains(&case)) && !action.is_switched_off()
+    });
+    let mut idle = unseen.map(|(_, action)| action).collect_vec();
+    if is_expected && let Some(first) = idle.first().copied() {
+        idle.retain(|action| action.span == first.span && action.name == first.name);
+    }
     if model.selected.is_none() {
         let tuning = Tuning { sweep_states: Some(0), ..Tuning::default() };
         let conditions = idle.iter().copied().map(may_be_enabled).collect();
         let proved = are_unreachable(model, conditions, &tuning, &budget.with_work(ACTION_WORK));
-        idle = idle
-            .into_iter()
-            .zip_eq(proved)
-            .filter_map(|(action, is_proved)| is_proved.then_some(action))
-            .collect();
+        let open = idle.iter().zip_eq(proved).filter(|(_, is_proved)| !is_proved);
+        let open = open.map(|(action, _)| (action.span, &action.name)).collect_vec();
+        idle.retain(|action| !open.contains(&(action.span, &action.name)));
     }
+    idle.dedup_by_key(|action| (action.span, action.name.clone()));
 
     let scope = match &model.selected {
         Some(_) if model.protocol.has_value_sorts() => "the selected instances within their bounds",
@@ -253,7 +252,9 @@ pub(crate) fn idle_within_bounds(
 ) -> Option<String> {
     let mut names = Vec::new();
     for (id, action) in model.protocol.actions.enumerate() {
-        if !action.is_switched_off() && !seen.enabling_sizes(id).any(&is_cited) {
+        let is_seen = model.protocol.cases(id).any(|case| seen.enabling_sizes(case).any(&is_cited));
+        let is_first = model.protocol.cases(id).next() == Some(id);
+        if is_first && !action.is_switched_off() && !is_seen {
             names.push(format!("`{}`", action.name));
         }
     }

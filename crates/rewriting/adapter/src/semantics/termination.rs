@@ -178,7 +178,7 @@ fn has_initial_value(protocol: &Protocol, id: VariableId) -> Option<Expr> {
 
     let is_computed =
         protocol.counters.initial.contains_key(&id) || protocol.value_sorts.computed_starts.contains_key(&id);
-    let is_content = protocol.length_of(id).is_some() || protocol.enclosing_flag(id).is_some();
+    let is_content = protocol.length_of(id).is_some() || protocol.enclosing_value(id).is_some();
     if is_computed || is_content {
         return None;
     }

@@ -104,6 +104,12 @@ impl Generalization {
                 limits.extend(widen(variables, source)?);
             }
         }
+        for item in &mut syntax.items {
+            // A caller may go on with any assignment.
+            if let Item::Procedure(procedure) = item {
+                guard_assignments(&mut procedure.body, &limits, &mut limited_names(&limits))?;
+            }
+        }
         for block in blocks(&mut syntax) {
             guard_assignments(block, &limits, &mut BTreeSet::new())?;
         }
@@ -262,6 +268,7 @@ fn guard_assignments(
                 }
             }
             StatementKind::For(_, body) => guard_assignments(body, limits, later)?,
+            StatementKind::Call(..) => later.extend(limited_names(limits)),
             StatementKind::Assert(_) | StatementKind::Let(..) => {}
         }
         reversed.push(statement);
@@ -269,6 +276,10 @@ fn guard_assignments(
     }
     block.statements = reversed.into_iter().rev().collect();
     Ok(())
+}
+
+fn limited_names(limits: &[Limit]) -> BTreeSet<String> {
+    limits.iter().map(|limit| limit.variable.clone()).collect()
 }
 
 /// Like [`guard_assignments`], for `target := value`. Returns the assertions.

@@ -139,6 +139,10 @@ fn recorded_values<'a>(
     }
 
     Ok(match (ty, scalars.split_off_first()) {
+        (Type::Variants(_), Some(Value::Symbol(name))) if let Some(record) = ty.variant(name) => {
+            let records = recorded_values(record, scalars, universe, known)?;
+            records.into_iter().map(|fields| fields.into_variant(name)).collect()
+        }
         (Type::Optional(_), Some(Value::Bool(false))) => vec![Value::None],
         (Type::Optional(content), Some(_)) => recorded_values(content, scalars, universe, known)?,
         (Type::Data(_), Some(Value::Data(..))) => ty.values(universe, known)?,

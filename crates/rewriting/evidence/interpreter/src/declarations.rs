@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_rewriting_syntax::ast::data::{
-    self, Action, Behavior, Block, Definition, Expression, Kind, Parameters, Part, Safety, Shape, TypeBody,
-    Variables,
+    self, Action, Behavior, Block, Definition, Expression, Kind, Parameters, Part, Procedure, Safety, Shape,
+    TypeBody, Variables,
 };
 use paramcheck_rewriting_syntax::ast::live::{LivenessDefinition, ResponseDefinition};
 use paramcheck_rewriting_syntax::ast::property::PropertyDefinition;
@@ -25,6 +25,9 @@ pub(crate) struct Declarations<'a> {
     optional: Vec<&'a data::Type>,
     /// The states, and the values of enumerations.
     pub(crate) symbols: BTreeSet<&'a str>,
+    /// The names of the variants of all types.
+    pub(crate) variants: BTreeSet<&'a str>,
+    pub(crate) procedures: BTreeMap<&'a str, &'a Procedure>,
     pub(crate) components: BTreeMap<&'a str, ComponentType<'a>>,
     /// The alternatives of each predicate.
     pub(crate) rules: BTreeMap<&'a str, Vec<(&'a Rule, &'a Body)>>,
@@ -152,11 +155,21 @@ impl<'a> Declarations<'a> {
                     TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => {}
                     TypeBody::Alias(ty) => self.add_symbols(ty),
                     TypeBody::Record(all) => all.iter().for_each(|fields| self.add_symbols(&fields.domain)),
+                    TypeBody::Variants(all) => {
+                        for variant in all {
+                            self.variants.insert(text(&variant.name));
+                            self.add_parameter_symbols(&variant.fields);
+                        }
+                    }
                 }
             }
             Item::Definition(definition) => {
                 self.definitions.insert(text(&definition.name), definition);
                 self.add_parameter_symbols(&definition.parameters);
+            }
+            Item::Procedure(procedure) => {
+                self.procedures.insert(text(&procedure.name), procedure);
+                self.add_parameter_symbols(&procedure.parameters);
             }
             Item::Variables(variables) => {
                 self.shared.push(variables);
@@ -251,7 +264,11 @@ impl<'a> Declarations<'a> {
                 self.optional.push(content);
                 self.add_symbols(content);
             }
-            data::Type::Named(_) | data::Type::Range(_) | data::Type::Members(_) | data::Type::Below(..) => {}
+            data::Type::Named(_)
+            | data::Type::Variant(..)
+            | data::Type::Range(_)
+            | data::Type::Members(_)
+            | data::Type::Below(..) => {}
         }
     }
 
@@ -273,7 +290,10 @@ impl<'a> Declarations<'a> {
             return Err(Halt::Fault);
         }
         for content in &self.optional {
-            if !matches!(self.ty(content)?, Type::Component(_) | Type::Data(_) | Type::Record(_)) {
+            if !matches!(
+                self.ty(content)?,
+                Type::Component(_) | Type::Data(_) | Type::Record(_) | Type::Variants(_)
+            ) {
                 return Err(Halt::Undefined("the order of `none` and `none`".to_owned()));
             }
         }
@@ -336,6 +356,13 @@ impl<'a> Declarations<'a> {
     pub(crate) fn ty(&self, written: &'a data::Type) -> Outcome<Type<'a>> {
         match written {
             data::Type::Named(name) => self.named_type(text(name)),
+            data::Type::Variant(name, variant) => {
+                let record = self.named_type(text(name))?.variant(text(variant)).cloned();
+                Ok(Type::Variants(vec![(
+                    text(variant),
+                    record.ok_or_else(|| undefined("variant", text(variant)))?,
+                )]))
+            }
             data::Type::Range(bounds) => {
                 Ok(Type::Range(self.constant(&bounds[0])?, self.constant(&bounds[1])?))
             }
@@ -356,13 +383,13 @@ impl<'a> Declarations<'a> {
             Some(TypeBody::Natural) => Ok(Type::Natural(name)),
             Some(TypeBody::Integer) => Ok(Type::Integer(name)),
             Some(TypeBody::Alias(ty)) => self.ty(ty),
-            Some(TypeBody::Record(written)) => {
-                let mut fields = Vec::new();
-                for group in written {
-                    let ty = self.ty(&group.domain)?;
-                    fields.extend(group.names.iter().map(|name| (text(name), ty.clone())));
+            Some(TypeBody::Record(fields)) => Ok(Type::Record(self.signature(fields)?)),
+            Some(TypeBody::Variants(written)) => {
+                let mut all = Vec::new();
+                for variant in written {
+                    all.push((text(&variant.name), Type::Record(self.signature(&variant.fields)?)));
                 }
-                Ok(Type::Record(fields))
+                Ok(Type::Variants(all))
             }
             None if self.components.contains_key(name) => Ok(Type::Component(name)),
             None if name == "bool" => Ok(Type::Bool),
@@ -372,7 +399,7 @@ impl<'a> Declarations<'a> {
         }
     }
 
-    /// Returns the name and the type of each parameter.
+    /// Returns the name and the type of each parameter or field.
     pub(crate) fn signature(&self, written: &'a [Parameters]) -> Outcome<Vec<(&'a str, Type<'a>)>> {
         let mut parameters = Vec::new();
         for group in written {

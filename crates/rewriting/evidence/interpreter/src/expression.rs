@@ -45,7 +45,7 @@ pub(crate) struct Binding<'a> {
 pub(crate) enum Role<'a> {
     /// A parameter of a step, or a quantifier.
     Chosen,
-    /// A parameter of a definition, with its type. A runtime error in the argument occurs where the name is used.
+    /// A parameter of a `def`, with its type. A runtime error in the argument of a definition occurs where the name is used.
     Argument(Type<'a>),
     Let,
 }
@@ -117,7 +117,9 @@ impl<'a, 's> Scope<'a, 's> {
     /// Whether an expression that has a runtime error may be a set, or a record whose fields are evaluated separately.
     pub(crate) fn may_be_compound(&self, expression: &Expression) -> bool {
         match &expression.kind {
-            Kind::Set(_) | Kind::Filter(..) | Kind::Record(_) => true,
+            Kind::Set(_) | Kind::Filter(..) | Kind::Record(_) | Kind::Variant(..) => true,
+            Kind::Field(_, name) if self.interpreter.declarations.variants.contains(text(name)) => true,
+            Kind::Let(_, parts) => self.may_be_compound(&parts[1]),
             Kind::Name(name) | Kind::Field(_, name) => self.interpreter.declarations.may_be_set(text(name)),
             Kind::Index(inner, _) | Kind::Parenthesized(inner) => self.may_be_compound(inner),
             Kind::If(operands) => operands[1..].iter().any(|branch| self.may_be_compound(branch)),
@@ -161,6 +163,18 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Filter(binder, condition) => self.filter(binder, condition),
             Kind::Sequence(elements) => self.values(elements).map(Value::Sequence),
             Kind::Record(fields) => self.record(fields),
+            Kind::Variant(name, fields) => Ok(self.record(fields)?.into_variant(text(name))),
+            Kind::Is(value, name) => Ok(Value::Bool(
+                matches!(self.value(value)?, Value::Variant(actual, _) if actual == text(name)),
+            )),
+            Kind::Let(name, parts) => {
+                // A runtime error in the value occurs where the name is used.
+                let value = self.value(&parts[0]);
+                self.bindings.push(Binding { name: text(name), value, role: Role::Let });
+                let body = self.value(&parts[1]);
+                self.bindings.pop();
+                body
+            }
             Kind::In(operands) => {
                 let members = self.value(&operands[1])?.elements()?;
                 match self.value(&operands[0]) {
@@ -277,6 +291,9 @@ impl<'a, 's> Scope<'a, 's> {
         }
         match (name, self.owner) {
             _ if self.interpreter.declarations.symbols.contains(name) => Ok(Value::symbol(name)),
+            _ if self.interpreter.declarations.variants.contains(name) => {
+                Ok(Value::Variant(name, BTreeMap::new()))
+            }
             ("none", _) if !self.interpreter.declarations.conditions.contains_key(name) => Ok(Value::None),
             ("self", Some(owner)) => Ok(Value::Component(owner)),
             _ if !self.interpreter.declarations.conditions.contains_key(name)
@@ -295,6 +312,11 @@ impl<'a, 's> Scope<'a, 's> {
     fn field(&self, base: Value<'a>, name: &'a str) -> Outcome<Value<'a>> {
         match base {
             Value::Record(mut fields) => fields.remove(name).ok_or_else(|| undefined("field", name)),
+            Value::Variant(_, mut fields) => fields.remove(name).ok_or(Halt::Fault),
+            Value::Set(mut members) => {
+                members.retain(|member| matches!(member, Value::Variant(variant, _) if *variant == name));
+                Ok(Value::Set(members))
+            }
             reference => self.read(Variable { owner: Some(reference.component()?), name }),
         }
     }
@@ -309,7 +331,7 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Name(name) if self.local(text(name)).is_none() => self.variable(text(name)),
             Kind::Field(owner, name) if self.interpreter.declarations.may_be_array(text(name), given) => {
                 match self.value(owner)? {
-                    Value::Record(_) => None,
+                    Value::Record(_) | Value::Variant(..) | Value::Set(_) => None,
                     owner => Some(Variable { owner: Some(owner.component()?), name: text(name) }),
                 }
             }
@@ -354,9 +376,10 @@ impl<'a, 's> Scope<'a, 's> {
         let members = match (self.declared(text(first)).transpose()?, &term.component) {
             (Some(collection @ (Value::Set(_) | Value::Sequence(_))), None) => collection.elements()?,
             (Some(Value::None), Some(_)) if self.interpreter.has_empty_type() => return Err(deferred_fault()),
-            (Some(base @ (Value::Record(_) | Value::Component(_) | Value::None)), Some(_)) => {
-                self.field(base, text(&term.state))?.elements()?
-            }
+            (
+                Some(base @ (Value::Record(_) | Value::Set(_) | Value::Component(_) | Value::None)),
+                Some(_),
+            ) => self.field(base, text(&term.state))?.elements()?,
             (None, Some(_))
                 if first.text == "self"
                     && let Some(owner) = self.owner =>
@@ -415,6 +438,7 @@ impl<'a, 's> Scope<'a, 's> {
                 collection.elements()
             }
             data::Type::Named(_)
+            | data::Type::Variant(..)
             | data::Type::Range(_)
             | data::Type::Enumeration(_)
             | data::Type::Set(_)

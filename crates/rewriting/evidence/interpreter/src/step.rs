@@ -349,6 +349,7 @@ impl<'a> Scope<'a, '_> {
                 self.bindings.push(Binding { name: text(name), value, role: Role::Let });
                 Ok(())
             }
+            StatementKind::Call(name, arguments) => self.run_procedure(text(name), arguments, writes),
 
             StatementKind::If(branches, otherwise) => {
                 for (condition, block) in branches {
@@ -362,6 +363,29 @@ impl<'a> Scope<'a, '_> {
                 self.for_each(binder, &mut |scope| scope.run(Some(block), writes))
             }
         }
+    }
+
+    /// Evaluates the arguments in order, and runs the procedure `name` with no other local names.
+    fn run_procedure(
+        &mut self,
+        name: &'a str,
+        arguments: &'a [Expression],
+        writes: &mut Vec<Write<'a>>,
+    ) -> Outcome<()> {
+        let declarations = self.interpreter.declarations;
+        let procedure = declarations.procedures.get(name).ok_or_else(|| undefined("procedure", name))?;
+
+        let mut callee = self.global();
+        for ((name, ty), argument) in
+            declarations.signature(&procedure.parameters)?.into_iter().zip(arguments)
+        {
+            callee.bindings.push(Binding {
+                name,
+                value: Ok(self.value(argument)?),
+                role: Role::Argument(ty),
+            });
+        }
+        callee.nested(|callee| callee.run(Some(&procedure.body), writes))
     }
 
     fn place(&mut self, target: &'a Expression) -> Outcome<Place<'a>> {

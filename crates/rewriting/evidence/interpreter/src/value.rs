@@ -35,6 +35,8 @@ pub(crate) enum Value<'a> {
     /// An opaque or ordered value. Only the comparison of its number with others matters.
     Data(Sort<'a>, i64),
     Record(BTreeMap<&'a str, Value<'a>>),
+    /// The name of a variant, and its fields.
+    Variant(&'a str, BTreeMap<&'a str, Value<'a>>),
     Set(BTreeSet<Value<'a>>),
     Sequence(Vec<Value<'a>>),
     /// A value of an opaque type that the instance bounds. Unlike [`Value::Data`], it is never renamed.
@@ -59,6 +61,8 @@ pub(crate) enum Type<'a> {
     Optional(Box<Type<'a>>),
     /// The fields, in the order of their declaration.
     Record(Vec<(&'a str, Type<'a>)>),
+    /// Some variants, each with the record of its fields.
+    Variants(Vec<(&'a str, Type<'a>)>),
     Set(Box<Type<'a>>),
     Sequence(Box<Type<'a>>),
     /// The natural numbers, under this name.
@@ -93,6 +97,9 @@ impl<'a> Architecture<'a> {
             (Type::Record(types), Value::Record(fields)) => {
                 types.iter().all(|(name, ty)| self.fits(ty, &fields[name]))
             }
+            (_, Value::Variant(name, fields)) if let Some(record) = ty.variant(name) => {
+                self.fits(record, &Value::Record(fields.clone()))
+            }
             (Type::Optional(content), _) => self.fits(content, value),
             (Type::Set(ty), Value::Set(members)) => members.iter().all(|member| self.fits(ty, member)),
             (Type::Sequence(ty), Value::Sequence(elements)) => {
@@ -109,6 +116,12 @@ impl<'a> Value<'a> {
     /// has the same value.
     pub(crate) fn symbol(name: &'a str) -> Self {
         if name == "none" { Value::None } else { Value::Symbol(name) }
+    }
+
+    /// Returns the variant `name` that has the fields of this record.
+    pub(crate) fn into_variant(self, name: &'a str) -> Self {
+        let Value::Record(fields) = self else { unreachable!("the fields of a variant form a record") };
+        Value::Variant(name, fields)
     }
 
     /// Returns the error for a value that is used as if it had another type. For `none`, that is a runtime error.
@@ -153,7 +166,9 @@ impl<'a> Value<'a> {
     fn visit_data(&mut self, each: &mut dyn FnMut(Sort<'a>, &mut i64)) {
         match self {
             Value::Data(sort, number) => each(*sort, number),
-            Value::Record(fields) => fields.values_mut().for_each(|field| field.visit_data(each)),
+            Value::Record(fields) | Value::Variant(_, fields) => {
+                fields.values_mut().for_each(|field| field.visit_data(each))
+            }
             Value::Sequence(elements) => elements.iter_mut().for_each(|element| element.visit_data(each)),
             // The instance bounds every opaque type that occurs in a member.
             Value::Set(_) | Value::Opaque(..) => {}
@@ -187,6 +202,12 @@ impl<'a> Type<'a> {
     /// Returns the type without its `?`.
     pub(crate) fn content(&self) -> &Type<'a> {
         if let Type::Optional(content) = self { content } else { self }
+    }
+
+    /// Returns the record of the fields of a variant, if the type has it.
+    pub(crate) fn variant(&self, name: &str) -> Option<&Type<'a>> {
+        let Type::Variants(all) = self else { return None };
+        all.iter().find(|(known, _)| *known == name).map(|(_, record)| record)
     }
 
     /// Whether some field with this name, at any depth, holds a set.
@@ -225,6 +246,10 @@ impl<'a> Type<'a> {
                 let Value::Record(values) = value else { return false };
                 fields.iter().all(|(name, ty)| values.get(name).is_some_and(|field| ty.contains(field)))
             }
+            Type::Variants(_) => {
+                let Value::Variant(name, fields) = value else { return false };
+                self.variant(name).is_some_and(|record| record.contains(&Value::Record(fields.clone())))
+            }
             Type::Set(ty) => {
                 let Value::Set(members) = value else { return false };
                 members.iter().all(|member| ty.contains(member))
@@ -261,6 +286,15 @@ impl<'a> Type<'a> {
                 let names = fields.iter().map(|(name, _)| *name);
                 let rows = tuples(fields.iter().map(|(_, ty)| ty), universe, known)?;
                 limited(rows.into_iter().map(|row| Value::Record(names.clone().zip(row).collect())))
+            }
+            Type::Variants(all) => {
+                let mut values = Vec::new();
+                for (name, record) in all {
+                    values.extend(
+                        record.values(universe, known)?.into_iter().map(|fields| fields.into_variant(name)),
+                    );
+                }
+                limited(values.into_iter())
             }
             Type::Set(member) => {
                 let subsets = member.values(universe, known)?.into_iter().powerset();

@@ -85,7 +85,7 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<(Commands, V
     grounder.enter("its interactions".to_owned());
     for (id, interaction) in instance.interactions.enumerate() {
         grounder.start(0)?;
-        let mut step = Labeled::new(Origin::Interaction(id), Vec::new());
+        let mut step = Labeled::new(Label::new(instance, Origin::Interaction(id), &[]));
         let chosen = grounder.participants(&interaction.participants, &mut step)?;
         grounder.finish(step, &chosen, &mut commands)?;
     }
@@ -184,8 +184,7 @@ pub fn is_final(instance: &Instance<'_>) -> Expression {
 }
 
 impl Labeled {
-    fn new(origin: Origin, arguments: Vec<ComponentId>) -> Self {
-        let label = Label { origin, arguments, participants: Vec::new(), transitions: Vec::new() };
+    fn new(label: Label) -> Self {
         Labeled { label, command: Command::new(TRUE, Vec::new()) }
     }
 
@@ -218,7 +217,8 @@ impl Grounder<'_> {
             self.bind(parameter.id, value);
         }
 
-        let mut step = Labeled::new(origin, arguments);
+        let references = arguments.into_iter().map(reference).collect_vec();
+        let mut step = Labeled::new(Label::new(self.instance, origin, &references));
         let guard = self.term(&action.body.guard)?;
 
         // A fault in the guard is a step of its own.

@@ -16,6 +16,7 @@ use crate::model::build::{all, exists, not, truth, value, values};
 use crate::model::{
     ActionId, Body, Condition, Expr, ExprKind, Local, Protocol, Reads, Statement, VariableId,
 };
+use crate::temporal::Division;
 
 /// An expression has no translation.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
@@ -125,20 +126,24 @@ impl StepKind {
         condition.is_only_for_properties() || condition.body.mentions(is_assigned)
     }
 
-    /// Returns the parameters that are the user's components.
-    pub fn components(&self, protocol: &Protocol) -> impl Iterator<Item = &Local> {
-        self.fires.names.iter().filter(|name| protocol.is_actor(&name.ty))
+    /// Returns the parameters that a `division` includes.
+    pub fn dividing(&self, protocol: &Protocol, division: Division) -> impl Iterator<Item = &Local> {
+        self.fires.names.iter().filter(move |name| division.includes(protocol, &name.ty))
     }
 
-    /// Returns a sufficient condition for a step of the unbounded model whose first component parameters are
-    /// `components`. Opaque and
-    /// ordered parameters get fresh values, so a guard that asks only for a new or a greater value holds. A parameter of
-    /// a value sort may have any value within the bound.
+    /// Returns a sufficient condition for a step of the unbounded model whose first [dividing](StepKind::dividing)
+    /// parameters are `components`. Opaque and ordered parameters get fresh values, so a guard that asks only for a new or
+    /// a greater value holds. Any other parameter of a value sort may have any value within the bound.
     ///
     /// # Errors
     /// The result is too large.
-    pub fn can_fire(&self, rewriter: &mut Rewriter<'_>, components: &[Local]) -> Result<Expr, Inexpressible> {
-        self.uncut.holds_for_some(rewriter, components)
+    pub fn can_fire(
+        &self,
+        rewriter: &mut Rewriter<'_>,
+        division: Division,
+        components: &[Local],
+    ) -> Result<Expr, Inexpressible> {
+        self.uncut.holds_for_some(rewriter, division, components)
     }
 }
 
@@ -147,6 +152,7 @@ impl Condition {
     fn holds_for_some(
         &self,
         rewriter: &mut Rewriter<'_>,
+        division: Division,
         components: &[Local],
     ) -> Result<Expr, Inexpressible> {
         let mut bindings = Bindings::default();
@@ -155,7 +161,7 @@ impl Condition {
         for name in &self.names {
             if name.ty.sort().is_some() {
                 bindings.insert(name.id, Binding::Fresh(name.id.index()));
-            } else if rewriter.protocol.is_actor(&name.ty)
+            } else if division.includes(rewriter.protocol, &name.ty)
                 && let Some(component) = components.next()
             {
                 bindings.insert(name.id, Binding::Value(value(component)));

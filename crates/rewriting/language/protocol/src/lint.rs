@@ -13,7 +13,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashSet;
 
 use crate::codes;
-use crate::model::{Expr, FLAG, Initial, Protocol, Statement};
+use crate::model::{Expr, Initial, Protocol, Statement};
 
 /// Calls `each` on every expression of the steps, the constraints and the properties.
 fn visit_all(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
@@ -42,23 +42,24 @@ pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic
         });
     }
 
-    // A flag stands for the whole optional value.
+    // One variable stands for a whole optional value, a variant, or a set of variants.
+    let whole = |id| protocol.enclosing_value(id).unwrap_or(protocol.set_parts(id)[0]);
     for (id, variable) in protocol.variables.enumerate() {
         if varying.contains(&id) || variable.initial.constant().is_none() {
-            varying.extend(protocol.enclosing_flag(id));
+            varying.insert(whole(id));
+        }
+        if read.contains(&id) {
+            read.insert(whole(id));
         }
     }
 
     let mut report = Vec::from_iter(unused_fairness(model));
     report.extend(shapes::unlinked_types(model, protocol));
     for (id, variable) in protocol.variables.enumerate().filter(|(id, _)| !protocol.is_state(*id)) {
-        if protocol.is_arithmetic(id)
-            || protocol.length_of(id).is_some()
-            || protocol.enclosing_flag(id).is_some()
-        {
+        if protocol.is_arithmetic(id) || protocol.length_of(id).is_some() || whole(id) != id {
             continue;
         }
-        let name = variable.name.trim_end_matches(FLAG);
+        let name = protocol.written_name(id);
         let warning = |code, what| {
             Diagnostic::new(code, format!("variable `{name}` is never {what}"), variable.span, "")
         };

@@ -30,7 +30,7 @@ use values::expression::Scope;
 pub use values::functions::Function;
 
 use self::declarations::{assumptions, value_sorts};
-use self::steps::{hints, history, temporal};
+use self::steps::{each, hints, history, temporal};
 use crate::lint;
 use crate::local_deadlock::LOCAL_DEADLOCK;
 use crate::model::{Protocol, Response, Safety};
@@ -177,8 +177,9 @@ fn passes(
     protocol.hints = hints::lower(&model, &protocol, report);
     require_valid(report)?;
 
-    // Warnings are about the model as written, so they are computed before numbers are encoded.
+    // Warnings are about the model as written, so they are computed before actions are divided and numbers are encoded.
     let warnings = lint::declarations(&model, &protocol);
+    each::divide(&mut protocol);
     or_report(encoding::protocol(&mut protocol), report)?;
     report.extend(about_rules);
     report.extend(warnings);

@@ -13,6 +13,7 @@ pub(crate) mod notation;
 mod types;
 mod updates;
 pub mod value_sorts;
+pub(crate) mod variants;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -76,7 +77,8 @@ pub struct Protocol {
 
     /// The initial values that atoms give in brackets.
     pub overrides: Vec<Override>,
-    /// The actions and the transitions without ports, in source order.
+    /// The actions and the transitions without ports, in source order. One that is written once may have several
+    /// consecutive [cases](Protocol::cases).
     pub actions: IndexVec<ActionId, Action>,
     /// The transitions with ports, in source order.
     pub port_transitions: IndexVec<PortTransitionId, PortTransition>,
@@ -354,6 +356,18 @@ impl Protocol {
         self.port_transitions
             .enumerate()
             .filter(move |(_, transition)| transition.port == port && transition.arrow.owner == owner)
+    }
+
+    /// Returns all actions that are written as the same one as `id`. Lowering makes one *case* for each variant of a parameter,
+    /// and with `fair each`, for each value of a finite parameter.
+    pub fn cases(&self, id: ActionId) -> impl Iterator<Item = ActionId> {
+        self.actions.indices().filter(move |other| self.are_cases_of_one(id, *other))
+    }
+
+    /// Whether two actions are [written as the same one](Protocol::cases).
+    pub fn are_cases_of_one(&self, left: ActionId, right: ActionId) -> bool {
+        let [left, right] = [left, right].map(|id| &self.actions[id]);
+        left.span == right.span && left.name == right.name
     }
 
     /// Whether `name` is a constant, a shared variable, a value or a definition, which no quantifier may hide.

@@ -5,8 +5,9 @@ pub mod expression;
 use itertools::Itertools;
 use paramcheck_text::list::list_items;
 
-use crate::model::notation::{DataType, Elements};
-use crate::model::{ActionId, Domain, FLAG, NONE, Protocol, Type, VariableId};
+use crate::model::notation::{DataType, Elements, field_named};
+use crate::model::variants::{Flat, VariantType};
+use crate::model::{ActionId, Domain, FLAG, Local, NONE, Protocol, Type, VariableId};
 
 /// Formats indices in brackets, unless there are none.
 pub(crate) fn subscript(indices: &[String]) -> String {
@@ -14,7 +15,7 @@ pub(crate) fn subscript(indices: &[String]) -> String {
 }
 
 /// The notation for the value that a lowered variable stores. If it is a part of an absent optional value, it stores a
-/// placeholder, which the model cannot read.
+/// placeholder, which the model cannot read. So does a field that the stored variant lacks.
 pub struct StoredText {
     /// The read of the variable.
     pub place: String,
@@ -31,6 +32,87 @@ impl StoredText {
         let open = tests.iter().filter(|test| !known.contains(test)).join(" & ");
         if open.is_empty() { place.clone() } else { format!("(if {open} then {place} else {placeholder})") }
     }
+
+    /// Like [`StoredText::assuming`], for the condition that the stored tag is one of some `variants`.
+    pub fn is_among(&self, variants: &[&str], known: &[String]) -> String {
+        let test = variant_test(&self.place, variants);
+        let open = self.tests.iter().filter(|test| !known.contains(test)).join(" & ");
+
+        // `is` is false of `none`, for which the placeholder is stored.
+        if !open.is_empty() && variants.contains(&self.placeholder.as_str()) {
+            format!("({open} => {test})")
+        } else if open.is_empty() || open == format!("{} != none", self.place) {
+            test
+        } else {
+            format!("({open} & {test})")
+        }
+    }
+}
+
+/// Formats the condition that `value` has one of some `variants`. It binds at least as tightly as a comparison.
+fn variant_test(value: &str, variants: &[&str]) -> String {
+    match variants {
+        [] => "false".to_owned(),
+        [only] => format!("{value} is {only}"),
+        _ => format!("({})", variants.iter().map(|variant| format!("{value} is {variant}")).join(" | ")),
+    }
+}
+
+impl Flat {
+    /// Like [`DataType::text`], with the name of the variant.
+    pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
+        let fields = self.ty.text(leaves);
+        match &self.variant {
+            Some(variant) => format!("{variant} {fields}"),
+            None => fields,
+        }
+    }
+
+    /// The inverse of [`Flat::text`].
+    pub(crate) fn leaf_texts<'t>(&self, text: &'t str) -> Option<Vec<Option<&'t str>>> {
+        match &self.variant {
+            Some(variant) => self.ty.leaf_texts(text.strip_prefix(variant.as_str())?.strip_prefix(' ')?),
+            None => self.ty.leaf_texts(text),
+        }
+    }
+}
+
+impl VariantType {
+    /// Like [`DataType::text`]. If the tag is no variant, as in a picture with open values, it is the whole text.
+    fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
+        let tag = leaves.next().expect("every leaf has a text");
+        let fields = self.fields.iter().map(|(name, ty)| (name.clone(), ty.text(leaves))).collect_vec();
+        let Some(variant) = self.variants().find(|variant| variant.name == tag && !variant.fields.is_empty())
+        else {
+            return tag;
+        };
+
+        let text = |name: &String| {
+            format!("{name}: {}", field_named(&fields, name).expect("the type has the field"))
+        };
+        format!("{tag} {{{}}}", variant.fields.iter().map(|(name, _)| text(name)).join(", "))
+    }
+
+    /// The inverse of [`VariantType::text`].
+    fn leaf_texts<'t>(&self, text: &'t str) -> Option<Vec<Option<&'t str>>> {
+        let tag = text.split(' ').next()?;
+        let variant = self.variants().find(|variant| variant.name == tag)?;
+        if variant.fields.is_empty() && text != tag {
+            return None;
+        }
+
+        let mut given = self.flat(variant).leaf_texts(text)?.into_iter();
+        let mut own = Vec::new();
+        for (name, ty) in &variant.fields {
+            own.push((name.clone(), given.by_ref().take(ty.leaves().len()).collect_vec()));
+        }
+
+        let mut leaves = vec![Some(tag)];
+        for (name, ty) in &self.fields {
+            leaves.extend(field_named(&own, name).cloned().unwrap_or(vec![None; ty.leaves().len()]));
+        }
+        Some(leaves)
+    }
 }
 
 impl DataType {
@@ -46,6 +128,8 @@ impl DataType {
                 .iter()
                 .map(|(name, field)| format!("{name}: {}", field.complete_text(leaves, is_complete)));
             return format!("{{{}}}", fields.join(", "));
+        } else if let DataType::Variant(ty) = self {
+            return ty.text(leaves);
         }
 
         let first = leaves.next().expect("every leaf has a text");
@@ -77,6 +161,7 @@ impl DataType {
                 }
                 items.next().is_none().then_some(leaves)
             }
+            DataType::Variant(ty) => ty.leaf_texts(text),
             DataType::Scalar(_) | DataType::Set(_) | DataType::Sequence(_) => Some(vec![Some(text)]),
         }
     }
@@ -117,6 +202,10 @@ impl Protocol {
                     fields.iter().map(|(name, ty)| format!("{name}: {}", self.data_type_name(ty)));
                 format!("{{{}}}", fields.join(", "))
             }
+            DataType::Variant(ty) => match ty.only_variant() {
+                Some(variant) => format!("{}.{}", ty.declared.name, variant.name),
+                None => ty.declared.name.clone(),
+            },
             DataType::Optional(content) => self.data_type_name(content) + "?",
             DataType::Set(Some(member)) => format!("set of {}", self.data_type_name(member)),
             DataType::Sequence(Some(element)) => format!("seq of {}", self.data_type_name(element)),
@@ -136,6 +225,24 @@ impl Protocol {
         match self.names.notation.parts.get(&variable) {
             Some(part) => format!("{}{}{}", part.name, subscript(&indices[..part.dimensions]), part.path),
             None => format!("{}{}", self.variables[variable].name, subscript(indices)),
+        }
+    }
+
+    /// Like [`Protocol::part_text`], but names the whole set if `variable` is a part of a set of variants.
+    pub(crate) fn whole_text(&self, variable: VariableId, indices: &[String]) -> String {
+        self.without_variant(variable, &self.part_text(variable, indices)).to_owned()
+    }
+
+    /// Returns the name of the declared variable or field that `variable` stands for, without a flag or a variant.
+    pub fn written_name(&self, variable: VariableId) -> &str {
+        self.without_variant(variable, &self.variables[variable].name).trim_end_matches(FLAG)
+    }
+
+    /// Removes the name of the variant from a `path` to `variable`, if that is one of several parts of a set.
+    fn without_variant<'t>(&self, variable: VariableId, path: &'t str) -> &'t str {
+        match path.rsplit_once('.') {
+            Some((whole, _)) if self.set_parts(variable).len() > 1 => whole,
+            _ => path,
         }
     }
 
@@ -163,7 +270,7 @@ impl Protocol {
         let member = self.member_text(variable, indices).map(|member| member + " in ");
         let length = self.cells(variable).map(|_| "#".to_owned());
         let owner = owner.map(|owner| format!("{owner}."));
-        let mut part = self.part_text(variable, indices);
+        let mut part = self.whole_text(variable, indices);
         if let Some(optional) = part.strip_suffix(FLAG) {
             part = format!("{optional} != none");
         }
@@ -179,7 +286,13 @@ impl Protocol {
             least => self.constant_name(ty, least),
         };
 
-        let tests = self.enclosing_flags(variable).into_iter().map(text).collect();
+        let mut tests = self.enclosing_flags(variable).into_iter().map(text).collect_vec();
+        if let Some((tag, variants)) = self.enclosing_tag(variable).zip(self.variants_with(variable)) {
+            tests.push(variant_test(
+                &text(tag),
+                &variants.iter().map(|variant| variant.name.as_str()).collect_vec(),
+            ));
+        }
         StoredText { place: text(variable), tests, placeholder }
     }
 
@@ -229,16 +342,58 @@ impl Protocol {
         if let Some(bound) = self.counters.bounds.get(&variable) {
             return format!("0..#{}", self.architecture.types[*bound].name);
         }
-        if let Some(optional) = self.names.notation.optionals.get(&variable) {
-            return self.data_type_name(optional);
+        if let Some(composite) = self.composite_type(variable) {
+            return self.data_type_name(composite);
+        }
+        if let Some(set) = self.variant_set(variable) {
+            return format!("set of {}", self.data_type_name(&set.member.clone().into()));
         }
         if let Some(member) = self.names.notation.parts.get(&variable).and_then(|part| part.member.as_ref()) {
-            return format!("set of {}", self.data_type_name(member));
+            return format!("set of {}", self.data_type_name(&member.ty));
         }
         match self.names.notation.sequences.get(&variable) {
             Some(elements) => format!("seq of {}", self.data_type_name(&elements.ty)),
             None => self.type_name(&self.variables[variable].ty),
         }
+    }
+
+    /// Returns the name of an action. That of one of several [cases](Protocol::cases) also has the variants and the values
+    /// that distinguish it, as in `on_message(reply {id: _})`.
+    pub fn case_name(&self, id: ActionId) -> String {
+        let name = &self.actions[id].name;
+        if self.cases(id).count() == 1 {
+            return name.clone();
+        }
+
+        let written = self.written_arguments(id, self.fixed_arguments(id));
+        format!("{name}({})", written.iter().map(|(_, text)| text).join(", "))
+    }
+
+    /// Returns a text for each parameter of an action: its value if all steps have the same, and otherwise `_`.
+    pub fn fixed_arguments(&self, id: ActionId) -> Vec<String> {
+        let fixed = self.names.notation.arguments.get(&id);
+        let mut texts = Vec::new();
+        for (position, Local { ty, .. }) in self.actions[id].parameters.iter().enumerate() {
+            let only = if let Domain::Enumeration(values) = &ty.domain {
+                values.iter().exactly_one().ok()
+            } else {
+                None
+            };
+            let value = fixed.and_then(|values| values[position]).or(only.copied());
+            texts.push(value.map_or("_".to_owned(), |value| self.constant_name(ty, value)));
+        }
+        texts
+    }
+
+    /// Returns the variants with fields among the parameters of an action, each with the position of its first field.
+    pub fn parameter_variants(&self, action: ActionId) -> Vec<(usize, &str)> {
+        let mut variants = Vec::new();
+        let mut position = 0;
+        for (_, flat) in self.names.notation.parameters.get(&action).into_iter().flatten() {
+            variants.extend(flat.variant.as_deref().map(|variant| (position, variant)));
+            position += flat.ty.leaves().len();
+        }
+        variants
     }
 
     /// Groups the texts of an action's arguments into records. Returns the name and the text of each written parameter.

@@ -37,8 +37,9 @@ use paramcheck_text::source::Span;
 pub use value_sets::ValueSets;
 
 use crate::instance::{Instance, InteractionId, Participant, SlotId, State, reference};
+use crate::model::Protocol;
 use crate::model::{ActionId, Body, Expr, Initial, NONE, PortTransitionId, SortId, Type};
-use crate::temporal::Label;
+use crate::temporal::{Division, Label};
 
 /// The distance between the first values of a sort. The values between them are fractions.
 pub const UNIT: i64 = 1 << 32;
@@ -117,7 +118,18 @@ impl Step {
     pub fn label(&self, instance: &Instance<'_>) -> Label {
         let (participants, transitions) =
             self.moves.iter().map(|&(participant, id)| (participant, Some(id))).unzip();
-        Label { origin: self.origin, arguments: self.components(instance), participants, transitions }
+        let label = Label::new(instance, self.origin, &self.dividing(instance.protocol, Division::Values));
+        Label { participants, transitions, ..label }
+    }
+
+    /// Returns the arguments that a `division` includes.
+    pub fn dividing(&self, protocol: &Protocol, division: Division) -> Vec<i64> {
+        let Origin::Action(action) = self.origin else { return Vec::new() };
+        let pairs = protocol.actions[action].parameters.iter().zip(&self.arguments);
+        pairs
+            .filter(|(parameter, _)| division.includes(protocol, &parameter.ty))
+            .map(|(_, value)| *value)
+            .collect()
     }
 
     /// Returns the arguments that are components.

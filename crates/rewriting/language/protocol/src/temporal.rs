@@ -21,7 +21,8 @@ use crate::instance::{Instance, NotBuilt, Participant, SlotId, State, component,
 use crate::local_deadlock::LocalDeadlock;
 use crate::model::build::{any, constant, equal, read, truth};
 use crate::model::{
-    ActionId, Domain, Expr, Local, PortTransitionId, Protocol, Quantifier, Response, VariableId, is_same,
+    ActionId, Domain, Expr, Local, PortTransitionId, Protocol, Quantifier, Response, Type, VariableId,
+    is_same,
 };
 use crate::semantics::{Interpreter, Origin, Step};
 
@@ -101,8 +102,7 @@ impl Continuation {
         }
 
         // The strength depends neither on the arguments nor on the transitions.
-        let label =
-            Label { origin, arguments: Vec::new(), participants: Vec::new(), transitions: Vec::new() };
+        let label = Label::new(instance, origin, &[]);
         action_of(&instance.protocol.fairness, instance, &label).1 != Strength::Unfair
     }
 
@@ -157,7 +157,7 @@ pub enum Selector {
     Any,
     /// The steps in which one of these components takes a transition on the port.
     Port(Owner, PortId),
-    /// The steps of an action that have one of these components as an argument.
+    /// The steps of all [cases](Protocol::cases) of an action that have one of these components as an argument.
     Action(Owner, ActionId),
     /// The steps that are declared `unfair`. No formula of the user has this selector.
     Unfair,
@@ -170,6 +170,8 @@ pub struct Label {
     pub origin: Origin,
     /// The component parameters of an action.
     pub arguments: Vec<ComponentId>,
+    /// The arguments of unbounded types, if `each` [divides](Division::Values) the action by them.
+    pub values: Vec<i64>,
     /// The components that take a transition on a port.
     pub participants: Vec<Participant>,
     /// The transition of each participant. It may be absent unless `each` [divides](Protocol::is_divided) its port.
@@ -177,7 +179,30 @@ pub struct Label {
 }
 
 impl Label {
-    /// Returns the arguments that are the user's components. Fairness does not distinguish the values that a step chooses.
+    /// Creates the label of a step without participants. `references` are its arguments of component types and value sorts.
+    pub fn new(instance: &Instance<'_>, origin: Origin, references: &[i64]) -> Self {
+        let protocol = instance.protocol;
+        let mut label = Label {
+            origin,
+            arguments: Vec::new(),
+            values: Vec::new(),
+            participants: Vec::new(),
+            transitions: Vec::new(),
+        };
+        let Origin::Action(id) = origin else { return label };
+
+        let is_divided = Division::of(&protocol.fairness, id) == Division::Values;
+        let types = protocol.actions[id].parameters.iter().map(|parameter| &parameter.ty);
+        for (ty, &value) in types.filter(|ty| ty.component().is_some()).zip(references) {
+            label.arguments.extend(instance.referent(ty, value));
+            if is_divided && protocol.is_value_sort(ty) {
+                label.values.push(value);
+            }
+        }
+        label
+    }
+
+    /// Returns the arguments that are the user's components.
     pub fn actors(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
         self.arguments.iter().copied().filter(|argument| !instance.is_value_sort(*argument)).collect()
     }
@@ -216,8 +241,8 @@ pub enum Assumption {
 /// The subject of a fairness condition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Unit {
-    /// An action with its component parameters.
-    Action(ActionId, Vec<ComponentId>),
+    /// An action with its component parameters, and the values that `each` distinguishes.
+    Action(ActionId, Vec<ComponentId>, Vec<i64>),
     /// An interaction of the rule at a node of the rewriting tree, and the transitions that `each` distinguishes.
     Interaction(usize, InteractionId, Divided),
     /// The members of a union in which one component takes part, at a node or else as actions.
@@ -228,6 +253,32 @@ pub enum Unit {
 
 /// The participants that divide an interaction, each with its transition.
 pub type Divided = Vec<Option<(ComponentId, PortTransitionId)>>;
+
+/// The parameters of an action for each of whose choices fairness holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Division {
+    /// Those that are the user's components. They have finitely many choices in a run.
+    Components,
+    /// Also those of unbounded types, as declared by `each`. Such an action has no other parameter with a choice.
+    Values,
+}
+
+impl Division {
+    /// Returns the division of an action under `fairness`.
+    pub fn of(fairness: &Fairness, id: ActionId) -> Division {
+        let declared = fairness.named.get(&Subject::Action(id.index()));
+        if declared.is_some_and(|declared| declared.grouping == Grouping::Each) {
+            Division::Values
+        } else {
+            Division::Components
+        }
+    }
+
+    /// Whether a parameter of this type is among them.
+    pub fn includes(self, protocol: &Protocol, ty: &Type) -> bool {
+        protocol.is_actor(ty) || self == Division::Values && protocol.is_value_sort(ty)
+    }
+}
 
 impl Protocol {
     /// Whether `each` may apply to a port of a type.
@@ -245,7 +296,10 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
             let actors = label.actors(instance);
             let unit = match fairness.union_of(Subject::Action(id.index())).zip(actors.first()) {
                 Some((union, first)) => Unit::Union(union, *first, None),
-                None => Unit::Action(id, actors),
+                None if Division::of(fairness, id) == Division::Values => {
+                    Unit::Action(id, actors, label.values.clone())
+                }
+                None => Unit::Action(id, actors, Vec::new()),
             };
             (unit, fairness.of([Subject::Action(id.index())]))
         }
@@ -325,7 +379,7 @@ impl Instance<'_> {
                 .iter()
                 .any(|participant| participant.port == port && is_owned(owner, participant.component)),
             Selector::Action(owner, action) => {
-                label.origin == Origin::Action(action)
+                label.origin.action().is_some_and(|id| self.protocol.are_cases_of_one(id, action))
                     && (owner == Owner::Any
                         || label.arguments.iter().any(|argument| is_owned(owner, *argument)))
             }

@@ -48,6 +48,8 @@ pub enum Item {
     Constant(data::Definition),
     /// `def idle(p: Proc) = …;`
     Definition(data::Definition),
+    /// `def answer(m: Msg) { … }`
+    Procedure(data::Procedure),
     /// `type Data;`
     Type(data::TypeDefinition),
     /// `var owner: Proc? = none;`
@@ -91,6 +93,7 @@ impl Item {
             | Item::Shape(data::Shape { span, .. })
             | Item::Constant(data::Definition { span, .. })
             | Item::Definition(data::Definition { span, .. })
+            | Item::Procedure(data::Procedure { span, .. })
             | Item::Type(data::TypeDefinition { span, .. })
             | Item::Variables(data::Variables { span, .. })
             | Item::Action(data::Action { span, .. })

@@ -108,7 +108,7 @@ fn section(item: &Item) -> u8 {
         Item::Liveness(_) | Item::Response(_) | Item::Fairness(_) => 5,
         Item::Constant(_) | Item::Type(_) | Item::Parameters(_) | Item::Assumption(_) => 6,
         Item::Variables(_) | Item::Initial(_) => 7,
-        Item::Definition(_) => 8,
+        Item::Definition(_) | Item::Procedure(_) => 8,
         Item::Action(_) => 9,
     }
 }
@@ -129,6 +129,7 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Shape(shape) => arranged(pieces::shape(shape)),
         Item::Constant(constant) => printer.definition("const", constant),
         Item::Definition(definition) => printer.definition("def", definition),
+        Item::Procedure(procedure) => printer.procedure(procedure),
         Item::Type(definition) => printer.type_definition(definition),
         Item::Variables(variables) => printer.variables(variables),
         Item::Action(action) => printer.action(action),

@@ -377,6 +377,14 @@ impl<'a> Printer<'a> {
                         intervals(&place, source, values.bits()),
                         intervals(&place, source, !values.bits()),
                     ),
+                    _ if self.translation.protocol.is_tag(source.variable) => {
+                        let among = |mask: Mask| {
+                            let bits = (0..all.len()).filter(|bit| mask >> bit & 1 == 1);
+                            let variants = bits.map(|bit| all[bit].as_str()).collect_vec();
+                            self.stored(atom, names).is_among(&variants, self.present)
+                        };
+                        Text::new(among(values.bits()), among(!values.bits()))
+                    }
                     Domain::Bool if let Some(optional) = place.strip_suffix(" != none") => {
                         Text::compare(optional, ["!=", "=="], "none").negated_if(values.bits() == FALSE)
                     }

@@ -88,7 +88,7 @@ fn numbers(protocol: &Protocol) -> Vec<Number> {
     for variable in assigned(protocol) {
         if is_number(protocol, &protocol.variables[variable].ty)
             && protocol.operand_names(variable).is_empty()
-            && protocol.enclosing_flag(variable).is_none()
+            && protocol.enclosing_value(variable).is_none()
             && protocol.cells(variable).is_none()
             && !protocol.value_sorts.frozen.contains(&variable)
             && let Some(start) = start(protocol, variable)

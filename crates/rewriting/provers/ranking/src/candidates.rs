@@ -530,6 +530,32 @@ impl<'a> Candidates<'a> {
             .collect()
     }
 
+    /// Restricts each of `choices` by this `comparison` of a number among the arguments with a stored one.
+    pub(crate) fn with_values(
+        &self,
+        action: &FairAction,
+        choices: &[&Set],
+        comparison: Comparison,
+    ) -> Vec<Set> {
+        let protocol = &self.monitor.protocol;
+        let tuple = &action.enabled.names;
+        let mut tests = Vec::new();
+        for (position, argument) in tuple.iter().enumerate() {
+            let member = name(protocol, self.monitor.waiters().len() + position);
+            for number in self.numbers.iter().filter(|number| number.body.ty == argument.ty) {
+                let texts = self.placings(number, tuple).into_iter();
+                tests.extend(texts.map(|stored| format!("{member} {} {stored}", comparison.symbol())));
+            }
+        }
+
+        let restricted =
+            choices.iter().cartesian_product(&tests).map(|(choice, test)| match &*choice.condition {
+                ALL => test.clone(),
+                condition => format!("{condition} & {test}"),
+            });
+        restricted.take(MAX_SETS).map(|condition| self.set(tuple, condition)).collect()
+    }
+
     /// Returns the choices of components for an action that pass or fail one test, and those of them with a waiter.
     pub(crate) fn compound_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;

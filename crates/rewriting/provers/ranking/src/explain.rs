@@ -4,11 +4,10 @@ pub mod gap;
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, EventualClaim, Measure, Rank, Set};
-use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::print::expression::name;
 use paramcheck_rewriting_protocol::temporal::Continuation;
 use paramcheck_rewriting_translation::monitor::Case;
-use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
+use paramcheck_rewriting_translation::monitor::{FairAction, LivenessLemma, Monitor};
 
 use crate::candidates::{ALL, direction};
 
@@ -42,7 +41,8 @@ fn solved(condition: &str, waiters: &[String], components: &[String]) -> Option<
 }
 
 /// Names an action with its `components`: as a call like `send(x, _)`, unless it is a transition or a union.
-fn applied(monitor: &Monitor, members: &[ActionId], components: &[String]) -> String {
+fn applied(monitor: &Monitor, fair: &FairAction, components: &[String]) -> String {
+    let members = &fair.members;
     if components.is_empty() {
         return monitor.action_name(members);
     }
@@ -50,13 +50,13 @@ fn applied(monitor: &Monitor, members: &[ActionId], components: &[String]) -> St
     let positions = action
         .parameters
         .iter()
-        .positions(|parameter| monitor.protocol.is_actor(&parameter.ty))
+        .positions(|parameter| fair.division.includes(&monitor.protocol, &parameter.ty))
         .collect_vec();
     if members.len() > 1 || action.arrow.is_some() || positions.len() != components.len() {
         return format!("{} of `{}`", monitor.action_name(members), components.join(", "));
     }
 
-    let mut arguments = vec![ANY.to_owned(); action.parameters.len()];
+    let mut arguments = monitor.protocol.fixed_arguments(members[0]);
     for (position, component) in positions.into_iter().zip(components) {
         arguments[position].clone_from(component);
     }
@@ -86,16 +86,16 @@ fn restricted(monitor: &Monitor, action: usize, set: &Set) -> String {
         return wait_of(monitor, lemma, set);
     }
 
-    let members = &monitor.actions[action].members;
+    let fair = &monitor.actions[action];
     if set.condition == ALL {
-        return monitor.action_name(members);
+        return monitor.action_name(&fair.members);
     }
 
     let names = (0..set.names.len()).map(|number| name(&monitor.protocol, number)).collect_vec();
     let (waiters, components) = names.split_at(monitor.waiters().len());
     match solved(&set.condition, waiters, components) {
-        Some(arguments) => applied(monitor, members, &arguments),
-        None => format!("{} with `{}`", applied(monitor, members, components), set.condition),
+        Some(arguments) => applied(monitor, fair, &arguments),
+        None => format!("{} with `{}`", applied(monitor, fair, components), set.condition),
     }
 }
 

@@ -7,12 +7,14 @@ use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_certificate::data::ranking::Argument;
 use paramcheck_rewriting_protocol::instance::Instance;
-use paramcheck_rewriting_protocol::model::build::{all, any, condition, equal, exists, not, read, value};
+use paramcheck_rewriting_protocol::model::build::{
+    all, any, condition, equal, exists, not, read, value, values,
+};
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Local, Relation, Type};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
-use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::monitor::{Monitor, Rewriter};
 
 use crate::candidates::add_name;
 use crate::samples::{Graph, Link, Samples};
@@ -65,15 +67,19 @@ fn occurs(error: &Expr, graphs: &Graphs<'_>, changes: bool, budget: &Budget) -> 
     Ok(false)
 }
 
-/// For each conjunct of the premise, returns the error that it is false after a state of a wait.
+/// For each conjunct of the premise, returns the error that it is false during a wait. It need not hold in the state that
+/// ends the wait, which no obligation is about.
 fn premises(monitor: &Monitor) -> Vec<Expr> {
-    let Monitor { has_begun, history, .. } = monitor;
+    let Monitor { has_begun, goes_on, history, .. } = monitor;
     let (ExprKind::Or(cases), Some(_)) = (&has_begun.body.kind, history) else { return Vec::new() };
     let Some((has_waited, begins)) = cases.split_last() else { unreachable!("a disjunction has operands") };
 
+    let mut rewriter = Rewriter::avoiding(&monitor.protocol, &has_begun.names);
+    let Ok(goes_on) = rewriter.apply(goes_on, &values(&has_begun.names)) else { return Vec::new() };
+
     let mut errors = Vec::new();
     for part in any(begins.iter().cloned()).conjuncts() {
-        errors.push(exists(&has_begun.names, all([has_waited.clone(), not(part.clone())])));
+        errors.push(exists(&has_begun.names, all([has_waited.clone(), goes_on.clone(), not(part.clone())])));
     }
     errors
 }

@@ -5,16 +5,17 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
-use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{LinkId, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::temporal::Division;
 use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::validation::initial_state;
-use paramcheck_rewriting_unfolding::enumerate::{Trees, small_instances};
+use paramcheck_rewriting_unfolding::enumerate::{Grammar, Trees, small_instances};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::try_unfold;
@@ -39,6 +40,8 @@ pub(crate) struct Step {
     pub(crate) number: usize,
     /// The arguments that are the user's components.
     pub(crate) components: Vec<i64>,
+    /// These and the arguments of unbounded types.
+    pub(crate) references: Vec<i64>,
     pub(crate) source: usize,
     pub(crate) target: usize,
 }
@@ -101,7 +104,8 @@ impl Graph {
                 self.steps.push(Step {
                     kind: step.origin.action().map_or(instance.protocol.actions.len(), Idx::index),
                     number,
-                    components: step.label(instance).actors(instance).into_iter().map(reference).collect(),
+                    components: step.dividing(instance.protocol, Division::Components),
+                    references: step.dividing(instance.protocol, Division::Values),
                     source,
                     target: self.states.insert_full(interpreter.spread(target)).0,
                 });
@@ -144,6 +148,8 @@ pub struct Samples<'a> {
     sizes: Range<usize>,
     /// The number of sizes that have been sampled.
     sampled: usize,
+    /// Whether an instance with two components of each type has been tried.
+    has_pairs: bool,
 }
 
 impl<'a> Samples<'a> {
@@ -156,6 +162,7 @@ impl<'a> Samples<'a> {
             links: Vec::new(),
             sizes: 0..usize::MAX,
             sampled: 0,
+            has_pairs: false,
         }
     }
 
@@ -178,10 +185,36 @@ impl<'a> Samples<'a> {
         }
         self.sizes.end = self.sizes.start;
 
+        if !self.has_pairs {
+            self.add_pairs(written.as_ref().clone(), budget)?;
+            self.has_pairs = true;
+        }
         if self.links.is_empty() && self.signature.relations.contains(&Relation::Left) {
             self.links = invariants::links(self, budget)?;
         }
         Ok(())
+    }
+
+    /// Adds an instance with two components of each type that can have several, unless there is one. With a single
+    /// component, many a false ranking fits. `written` is the architecture without its value sorts.
+    fn add_pairs(&mut self, written: System, budget: &Budget) -> Result<(), Stop> {
+        let Some(grammar) = Grammar::new(written) else { return Ok(()) };
+        let mut wanted = grammar.least().to_vec();
+        for ty in grammar.growing_types() {
+            wanted[ty] = wanted[ty].max(2);
+        }
+
+        let has_enough = |(net, _): &(Net, Graph)| {
+            let counts = net.components().iter().map(|component| component.component_type.index()).counts();
+            wanted.iter().enumerate().all(|(ty, least)| counts.get(&ty).unwrap_or(&0) >= least)
+        };
+        if self.instances.is_empty() || self.instances.iter().any(has_enough) {
+            return Ok(());
+        }
+
+        let system = &self.protocol.architecture;
+        let tree = grammar.draw(&wanted, &mut Random::new(0));
+        self.add(&system.with_bounds(tree, &sampled_bounds(system)), budget, initial_states)
     }
 
     /// Returns the first instance in which a walk has met a runtime error.

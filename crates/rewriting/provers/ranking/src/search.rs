@@ -15,14 +15,16 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 use log::info;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_certificate::check::ranking::read_set;
+use paramcheck_rewriting_certificate::check::ranking::{Extent, read_set};
 use paramcheck_rewriting_certificate::data::ranking::{
     Argument, Assumed, EventualClaim, Measure, Premise, RankingLemma, Set,
 };
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::temporal::Division;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
 use rustc_hash::FxHashMap;
@@ -182,6 +184,14 @@ struct Sampled {
 
 type CandidateLemma = EventualClaim<Rc<Sampled>>;
 
+/// The relation between the samples and the claim that an action is disabled on a set.
+enum Fit {
+    /// The set is invalid, or the action is enabled on it in no late state.
+    Useless,
+    Implausible,
+    Plausible(CandidateLemma),
+}
+
 fn written(candidate_lemma: &CandidateLemma) -> EventualClaim {
     let Ok(claim) = candidate_lemma.try_map(|sampled| Ok::<_, Infallible>(sampled.set.clone()));
     claim
@@ -319,7 +329,8 @@ impl Search<'_> {
         self.budget.check()?;
         let waits = self.waits;
         let read = || {
-            let table = waits.table(read_set(waits.monitor, set).ok()?, waits.monitor.waiters().len());
+            let table = waits
+                .table(read_set(waits.monitor, set, Extent::Finite).ok()?, waits.monitor.waiters().len());
             // That all steps stop does not depend on which component waits.
             let is_useful = !(waits.monitor.is_termination && table.depends_on_subjects);
             is_useful.then(|| Rc::new(Sampled { set: set.clone(), table }))
@@ -329,13 +340,15 @@ impl Search<'_> {
 
     /// Like [`Search::sampled`], for the choices of components for `action`.
     fn sampled_choices(&mut self, action: &FairAction, set: &Set) -> Result<Option<Rc<Sampled>>, Stop> {
-        if action.lemma.is_none() {
+        if action.lemma.is_none() && action.division == Division::Components {
             return self.sampled(set);
         }
 
         self.budget.check()?;
         let monitor = self.waits.monitor;
-        let Ok(Ok(condition)) = read_set(monitor, set).map(|whole| monitor.restricted(action, whole)) else {
+        let Ok(Ok(condition)) =
+            read_set(monitor, set, Extent::Arbitrary).map(|whole| monitor.restricted(action, whole))
+        else {
             return Ok(None);
         };
         Ok(Some(Rc::new(Sampled {
@@ -375,10 +388,10 @@ impl Search<'_> {
             EventualClaim::Stops(kind) => step.kind == *kind,
             EventualClaim::Settles { ranks, order } => self.unsettles(ranks, order.as_deref(), step),
             EventualClaim::Disabled { action, set, by } => {
-                let is_member =
-                    waits.monitor.actions[*action].members.iter().any(|id| id.index() == step.kind);
-                let fires =
-                    is_member && waits.members(&set.table, step.source) & set.table.tuple_of(step) != 0;
+                let FairAction { members, division, .. } = &waits.monitor.actions[*action];
+                let is_member = members.iter().any(|id| id.index() == step.kind);
+                let fires = is_member
+                    && waits.members(&set.table, step.source) & set.table.tuple_of(step, *division) != 0;
                 fires
                     || match by {
                         Assumed::Progress => true,
@@ -386,7 +399,10 @@ impl Search<'_> {
                             self.enabled(*action, set, step.source) & !self.enabled(*action, set, step.target)
                                 != 0
                         }
-                        Assumed::Strong => waits.changes(&set.table, true, step),
+                        Assumed::Strong => {
+                            waits.changes(&set.table, true, step)
+                                || !set.table.may_grow && waits.changes(&set.table, false, step)
+                        }
                     }
             }
         }
@@ -477,7 +493,8 @@ impl Search<'_> {
         for (position, action) in monitor.actions.iter().enumerate() {
             let levels = levels
                 .iter()
-                .filter(|level| Strength::from(**level) <= monitor.strength(action, self.granted))
+                .copied()
+                .filter(|level| Strength::from(*level) <= monitor.strength(action, self.granted))
                 .collect_vec();
             if levels.is_empty() {
                 continue;
@@ -486,7 +503,7 @@ impl Search<'_> {
             // A larger instance may need an action that no sample enables.
             let is_its_own = |lemma: &&CandidateLemma| matches!(lemma, EventualClaim::Disabled { action, .. } if *action == position);
             let is_missing = !self.lemmas.iter().filter(is_its_own).any(is_general);
-            if self.hints.needs_all_actions && *levels[0] == Assumed::Progress && is_missing {
+            if self.hints.needs_all_actions && levels[0] == Assumed::Progress && is_missing {
                 let set = self.sampled_choices(action, &self.candidates.all_choices(action))?;
                 found.extend(set.map(|set| EventualClaim::Disabled {
                     action: position,
@@ -498,32 +515,81 @@ impl Search<'_> {
 
             let is_enabled = |point: &Point| self.waits.members(&self.enabled[position], *point) != 0;
             let points = self.points.iter().copied().filter(is_enabled).collect_vec();
-            if points.is_empty() {
-                continue;
-            }
-            for set in &choices(action) {
-                let Some(set) = self.sampled_choices(action, set)? else { continue };
-                if points.iter().any(|point| self.enabled(position, &set, *point) != 0) {
-                    let mut candidate_lemmas = levels.iter().map(|&&by| EventualClaim::Disabled {
-                        action: position,
-                        set: Rc::clone(&set),
-                        by,
-                    });
-                    let Some(candidate_lemma) =
-                        candidate_lemmas.find(|candidate_lemma| self.is_plausible(candidate_lemma))
-                    else {
-                        continue;
-                    };
-                    found.push(candidate_lemma);
-                    if set.set.condition == ALL {
-                        break;
-                    }
-                }
+            if !points.is_empty() {
+                found.extend(self.helpful_among(position, &choices(action), &levels, &points)?);
             }
         }
         // If the actions of the waiters suffice, the proof that one is enabled needs no other component.
         found.sort_by_key(is_general);
         Ok(found)
+    }
+
+    /// Returns the plausible lemmas that the action at `position` is disabled on one of `sets`, by the first of the `levels`
+    /// that fits, and that exclude one of the `points`.
+    fn helpful_among(
+        &mut self,
+        position: usize,
+        sets: &[Set],
+        levels: &[Assumed],
+        points: &[Point],
+    ) -> Result<Vec<CandidateLemma>, Stop> {
+        let action = &self.waits.monitor.actions[position];
+        let mut found = Vec::new();
+        let mut implausible = Vec::new();
+        for set in sets {
+            match self.helpful_on(position, set, levels, points)? {
+                Fit::Useless => {}
+                Fit::Implausible => implausible.push(set),
+                Fit::Plausible(lemma) => {
+                    found.push(lemma);
+                    if set.condition == ALL {
+                        return Ok(found);
+                    }
+                }
+            }
+        }
+
+        // The action may fire forever for old messages. Then only the awaited ones are helpful.
+        if action.division == Division::Values && found.is_empty() {
+            for comparison in [Comparison::Equal, Comparison::AtLeast, Comparison::Greater] {
+                for set in self.candidates.with_values(action, &implausible, comparison) {
+                    if let Fit::Plausible(lemma) = self.helpful_on(position, &set, levels, points)? {
+                        found.push(lemma);
+                    }
+                }
+                if !found.is_empty() {
+                    break;
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    /// Like [`Search::helpful_among`], for one set.
+    fn helpful_on(
+        &mut self,
+        position: usize,
+        set: &Set,
+        levels: &[Assumed],
+        points: &[Point],
+    ) -> Result<Fit, Stop> {
+        let monitor = self.waits.monitor;
+        let Some(sampled) = self.sampled_choices(&monitor.actions[position], set)? else {
+            return Ok(Fit::Useless);
+        };
+        if points.iter().all(|point| self.enabled(position, &sampled, *point) == 0) {
+            return Ok(Fit::Useless);
+        }
+
+        for &by in levels {
+            let lemma = EventualClaim::Disabled { action: position, set: Rc::clone(&sampled), by };
+            if self.is_plausible(&lemma)
+                && (sampled.table.may_grow || read_set(monitor, set, Extent::of(&lemma)).is_ok())
+            {
+                return Ok(Fit::Plausible(lemma));
+            }
+        }
+        Ok(Fit::Implausible)
     }
 
     /// Returns the premises that the samples need for a lemma, and adds the lemmas that it relies on to `needed`.

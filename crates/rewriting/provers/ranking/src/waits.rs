@@ -2,7 +2,9 @@
 
 use std::cell::{Cell, RefCell};
 
+use indexmap::IndexSet;
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_certificate::check::ranking::may_grow;
@@ -10,6 +12,7 @@ use paramcheck_rewriting_certificate::data::ranking::Measure;
 use paramcheck_rewriting_protocol::instance::{SlotId, State};
 use paramcheck_rewriting_protocol::model::{Initial, Local, Type};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
+use paramcheck_rewriting_protocol::temporal::Division;
 use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor};
 use rustc_hash::FxHashMap;
 
@@ -39,6 +42,8 @@ pub(crate) struct Move<'a> {
     number: usize,
     /// The arguments that are the user's components.
     pub(crate) components: &'a [i64],
+    /// These and the arguments of unbounded types.
+    references: &'a [i64],
     pub(crate) source: Point,
     pub(crate) target: Point,
 }
@@ -93,10 +98,11 @@ impl Table {
         self.tuples[instance].len().isqrt()
     }
 
-    /// Returns the tuple that the components of a step begin with.
-    pub(crate) fn tuple_of(&self, step: &Move<'_>) -> Members {
+    /// Returns the tuple that the dividing arguments of a step begin with.
+    pub(crate) fn tuple_of(&self, step: &Move<'_>, division: Division) -> Members {
+        let arguments = if division == Division::Values { step.references } else { step.components };
         let mut tuples = self.tuples[step.source.instance].iter();
-        tuples.position(|tuple| step.components.starts_with(tuple)).map_or(0, |position| 1 << position)
+        tuples.position(|tuple| arguments.starts_with(tuple)).map_or(0, |position| 1 << position)
     }
 }
 
@@ -152,8 +158,14 @@ impl<'a> Waits<'a> {
         };
         for (instance, (_, graph)) in samples.instances.iter().enumerate() {
             // An action that is enabled only for an ignored tuple would seem to block.
-            let is_too_wide = |action: &FairAction| {
-                tuples(&waits.interpreters[instance], &action.enabled.names).len() == Members::BITS as usize
+            let is_too_wide = |action: &FairAction| match action.division {
+                Division::Components => {
+                    tuples(&waits.interpreters[instance], &action.enabled.names).len()
+                        == Members::BITS as usize
+                }
+                Division::Values => {
+                    waits.sampled_choices(instance, &action.enabled.names).len() >= Members::BITS as usize
+                }
             };
             if !waits.moves.is_empty() && monitor.actions.iter().any(is_too_wide) {
                 continue;
@@ -172,6 +184,7 @@ impl<'a> Waits<'a> {
                         kind: step.kind,
                         number: step.number,
                         components: &step.components,
+                        references: &step.references,
                         source: point(step.source),
                         target: point(step.target),
                     });
@@ -183,6 +196,32 @@ impl<'a> Waits<'a> {
             waits.moves.swap(last, random.below(last as u64 + 1) as usize);
         }
         waits
+    }
+
+    /// Returns the arguments with which the actions that `each` divides by such `names` fire in an instance.
+    fn sampled_choices(&self, instance: usize, names: &[Local]) -> IndexSet<Vec<i64>> {
+        let has_types = |action: &&FairAction| {
+            action.division == Division::Values
+                && action.enabled.names.iter().map(|name| &name.ty).eq(names.iter().map(|name| &name.ty))
+        };
+        let actions = self.monitor.actions.iter().filter(has_types);
+        let kinds = actions.flat_map(|action| &action.members).map(|id| id.index()).collect_vec();
+
+        let steps = self.samples.instances[instance].1.steps.iter();
+        steps.filter(|step| kinds.contains(&step.kind)).map(|step| step.references.clone()).collect()
+    }
+
+    /// Returns the tuples of these `names` that the tables of an instance have. If a message has more values than fit,
+    /// those that occur come first.
+    fn table_tuples(&self, instance: usize, names: &[Local]) -> Vec<Vec<i64>> {
+        let first = tuples(&self.interpreters[instance], names);
+        if first.len() < Members::BITS as usize {
+            return first;
+        }
+
+        let mut chosen = self.sampled_choices(instance, names);
+        chosen.extend(first);
+        chosen.into_iter().take(Members::BITS as usize).collect()
     }
 
     /// Fails if an evaluation has been stopped.
@@ -246,10 +285,8 @@ impl<'a> Waits<'a> {
             depends_on_subjects: condition.mentions_first(waiters),
             may_grow: may_grow(self.monitor, &condition),
             is_affected: self.monitor.steps.iter().map(|step| step.affects(&condition)).collect(),
-            tuples: self
-                .interpreters
-                .iter()
-                .map(|interpreter| tuples(interpreter, &condition.names[waiters..]))
+            tuples: (0..self.interpreters.len())
+                .map(|instance| self.table_tuples(instance, &condition.names[waiters..]))
                 .collect(),
             members: RefCell::default(),
             condition,

@@ -1,9 +1,13 @@
 //! The reasons why the cycle of a counterexample is fair, and the declarations that would exclude it.
 
-use itertools::Itertools;
+use itertools::{Itertools, izip};
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, Participant, State};
+use paramcheck_rewriting_protocol::model::CHOICE;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_protocol::temporal::{Assumption, Unit};
+use paramcheck_rewriting_rules::live::fairness::Subject;
+use paramcheck_rewriting_rules::live::print::declaration;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use rustc_hash::FxHashSet;
@@ -134,7 +138,11 @@ impl<'a> Cycle<'a> {
         let divisible = exits.clone().find(|offer| {
             !offer.step.moves.is_empty() && self.taken.iter().all(|taken| taken.moves != offer.step.moves)
         });
-        if let Some(offer) = divisible {
+        let neglected_value = self.neglected_value(fairness);
+        let suggests_each = divisible.is_some() || neglected_value.is_some();
+        if let Some(remark) = neglected_value {
+            remarks.push(remark);
+        } else if let Some(offer) = divisible {
             remarks.push(format!(
                 "the cycle never fires `{}`, only other choices of the same action; to be fair to each choice, \
                  declare its port with `each`",
@@ -147,7 +155,50 @@ impl<'a> Cycle<'a> {
                 self.name(offer.at, offer.step)
             ));
         }
-        CycleRemarks { remarks, suggests_each: divisible.is_some() }
+        CycleRemarks { remarks, suggests_each }
+    }
+
+    /// Suggests `each` for an action, if the cycle is fair only because that fires with other values of its parameters.
+    fn neglected_value(&self, fairness: &Fairness) -> Option<String> {
+        let protocol = self.instance.protocol;
+        let is_alike = |left: &Step, right: &Step| {
+            let Origin::Action(id) = left.origin else { return false };
+            let mut triples = izip!(&protocol.actions[id].parameters, &left.arguments, &right.arguments);
+            left.origin == right.origin
+                && triples.all(|(name, left, right)| left == right || name.name == CHOICE)
+        };
+
+        for (at, steps) in self.enabled.iter().enumerate() {
+            for step in steps {
+                let Origin::Action(id) = step.origin else { continue };
+                let subject = Subject::Action(id.index());
+                let strength = fairness.of([subject]);
+                let is_owed = match strength {
+                    Strength::Strong => true,
+                    Strength::Weak => {
+                        self.enabled.iter().all(|steps| steps.iter().any(|other| is_alike(step, other)))
+                    }
+                    Strength::Unfair | Strength::Progress => false,
+                };
+                if !is_owed || self.taken.iter().any(|taken| is_alike(step, taken)) {
+                    continue;
+                }
+
+                let can_divide = fairness.union_of(subject).is_none()
+                    && protocol.cases(id).all(|case| protocol.obstacle_to_each(case).is_none());
+                let fires = self.taken.iter().any(|taken| taken.origin == step.origin);
+                if can_divide && fires {
+                    let action = &protocol.actions[id].name;
+                    return Some(format!(
+                        "the cycle never fires `{}`: it is fair only because `{action}` fires with other values; to be \
+                         fair to each value, declare `{} each {action};`",
+                        self.name(at, step),
+                        declaration(strength)
+                    ));
+                }
+            }
+        }
+        None
     }
 
     fn name(&self, at: usize, step: &Step) -> String {

@@ -13,7 +13,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 pub use paramcheck_rewriting_protocol::condition::{Inexpressible, Rewriter, StepKind, Time};
 pub use paramcheck_rewriting_protocol::model::Condition;
-use paramcheck_rewriting_rules::live::fairness::Subject;
+use paramcheck_rewriting_rules::live::fairness::{Grouping, Subject};
 use paramcheck_rewriting_rules::live::{Fairness, Liveness, Strength};
 use paramcheck_text::source::Span;
 
@@ -24,7 +24,7 @@ use paramcheck_rewriting_protocol::model::build::{all, any, is, not, place, read
 use paramcheck_rewriting_protocol::model::{
     ActionId, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Statement, Type, Variable, VariableId,
 };
-use paramcheck_rewriting_protocol::temporal::Continuation;
+use paramcheck_rewriting_protocol::temporal::{Continuation, Division};
 
 /// The number of subjects up to which an `exists` on the left of `~>` adds one.
 const MAX_SUBJECTS: usize = 3;
@@ -34,14 +34,16 @@ const MAX_SUBJECTS: usize = 3;
 pub struct FairAction {
     /// The actions.
     pub members: Vec<ActionId>,
+    /// The parameters for each of whose choices the action is fair.
+    pub division: Division,
     /// A sufficient condition for a step without a fault, which the bound may cut. Its
-    /// names are the first component parameters of each member.
+    /// names are the first dividing parameters of each member.
     pub enabled: Condition,
     /// The liveness property that this entry stands for. Then it has no members, and is enabled where a wait begins.
     pub lemma: Option<LivenessLemma>,
 }
 
-/// Returns the actions, and the unions that `declared` forms of them.
+/// Returns the actions, as `declared` divides and unites them.
 fn fair_actions(
     protocol: &Protocol,
     steps: &[StepKind],
@@ -49,12 +51,13 @@ fn fair_actions(
 ) -> Result<Vec<FairAction>, Inexpressible> {
     // The members of a union have only their first component parameter in common.
     let union = |id: ActionId| {
-        let first = steps[id.index()].components(protocol).next()?;
+        let first = steps[id.index()].dividing(protocol, Division::Components).next()?;
         Some((declared.union_of(Subject::Action(id.index()))?, &first.ty))
     };
     let mut actions = Vec::new();
     for id in protocol.actions.indices() {
-        let mut components = steps[id.index()].components(protocol).cloned().collect_vec();
+        let division = Division::of(declared, id);
+        let mut components = steps[id.index()].dividing(protocol, division).cloned().collect_vec();
         let mut members = vec![id];
         if union(id).is_some() {
             components.truncate(1);
@@ -67,9 +70,14 @@ fn fair_actions(
         let names = rewriter.names(&components);
         let cases: Vec<_> = members
             .iter()
-            .map(|member| steps[member.index()].can_fire(&mut rewriter, &names))
+            .map(|member| steps[member.index()].can_fire(&mut rewriter, division, &names))
             .try_collect()?;
-        actions.push(FairAction { members, enabled: Condition { names, body: any(cases) }, lemma: None });
+        actions.push(FairAction {
+            members,
+            division,
+            enabled: Condition { names, body: any(cases) },
+            lemma: None,
+        });
     }
     Ok(actions)
 }
@@ -242,12 +250,18 @@ impl Monitor {
             protocol.actions.indices().map(|id| StepKind::of_action(protocol, id)).try_collect()?;
         steps.extend(StepKind::of_interactions(protocol));
 
+        // `possible` may assume any fairness, and fewer actions need fewer lemmas.
+        let mut declared = protocol.fairness.clone();
+        if goal.is_possibility() {
+            declared.named.retain(|_, declared| declared.grouping != Grouping::Each);
+        }
+
         let mut monitor = Monitor {
             protocol: protocol.clone(),
             history: None,
             has_begun: Condition::new(protocol, subjects, &truth(true))?,
             goes_on: Condition::new(protocol, subjects, to)?.negated(),
-            actions: fair_actions(protocol, &steps, &protocol.fairness)?,
+            actions: fair_actions(protocol, &steps, &declared)?,
             steps,
             dropped: Vec::new(),
             is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),
@@ -402,11 +416,16 @@ impl Monitor {
         if self.is_possibility {
             return Strength::Strong;
         }
-        action
-            .members
-            .iter()
-            .map(|id| granted.of([Subject::Action(id.index())]))
-            .fold(Strength::Strong, Strength::min)
+
+        let mut weakest = Strength::Strong;
+        for &id in &action.members {
+            weakest = weakest.min(granted.of([Subject::Action(id.index())]));
+            // Neither division of an action implies the fairness of the other.
+            if Division::of(granted, id) != action.division {
+                weakest = weakest.min(Strength::Progress);
+            }
+        }
+        weakest
     }
 
     /// Returns the name of a kind of steps, for messages.
@@ -427,6 +446,6 @@ impl Monitor {
 
     /// Returns the name of a union of actions, for messages.
     pub fn action_name(&self, members: &[ActionId]) -> String {
-        format!("`{}`", members.iter().map(|id| &self.protocol.actions[*id].name).join(" | "))
+        format!("`{}`", members.iter().map(|id| self.protocol.case_name(*id)).join(" | "))
     }
 }

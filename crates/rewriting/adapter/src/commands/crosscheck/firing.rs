@@ -50,11 +50,12 @@ impl Unfired {
     /// Returns names such as `grant`, `Node: idle -> busy` and `Node.out`.
     pub(super) fn names(&self, protocol: &Protocol) -> Vec<String> {
         let system = &protocol.architecture;
-        let actions =
-            self.actions.iter().map(|id| &protocol.actions[*id]).map(|action| match &action.arrow {
-                Some(arrow) => format!("{}: {}", system.types[arrow.owner].name, action.name),
-                None => action.name.clone(),
-            });
+        let idle =
+            self.actions.iter().filter(|id| protocol.cases(**id).all(|case| self.actions.contains(&case)));
+        let actions = idle.map(|id| &protocol.actions[*id]).map(|action| match &action.arrow {
+            Some(arrow) => format!("{}: {}", system.types[arrow.owner].name, action.name),
+            None => action.name.clone(),
+        });
         let ports =
             self.ports.iter().map(|&(ty, port)| format!("{}.{}", system.types[ty].name, system.ports[port]));
         actions.chain(ports).unique().collect()

@@ -103,13 +103,12 @@ impl Reporter<'_> {
         let mut facts = Vec::new();
         for action in helpful.iter().map(|step| step.action).sorted().dedup() {
             let parameters = &protocol.actions[action].parameters;
-            let choices = helpful
-                .iter()
-                .filter(|step| step.action == action)
-                .flat_map(|step| &step.components)
-                .collect_vec();
+            let steps = helpful.iter().filter(|step| step.action == action).collect_vec();
+            let choices = steps.iter().flat_map(|step| &step.components).collect_vec();
             let reasons = self.reasons(action, |arguments| {
-                let positions = parameters.iter().positions(|parameter| protocol.is_actor(&parameter.ty));
+                let positions = parameters
+                    .iter()
+                    .positions(|parameter| steps[0].division.includes(protocol, &parameter.ty));
                 let components = positions.map(|position| arguments[position]).collect_vec();
                 choices.iter().any(|choice| components.starts_with(choice))
             })?;

@@ -63,7 +63,7 @@ impl<'a> Simplifier<'a> {
         let instance = self.interpreter.instance;
         let assigned: BTreeSet<_> = instance.protocol.bodies().flat_map(assigned_by).collect();
         let mut entries = instance.entries();
-        entries.retain(|entry| assigned.contains(&instance.slots[entry.first].variable));
+        entries.retain(|entry| instance.entry_variables(*entry).iter().any(|id| assigned.contains(id)));
 
         // One edit may enable another, as when an invariant ties a number to a message.
         loop {

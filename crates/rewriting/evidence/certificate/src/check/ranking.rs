@@ -15,9 +15,12 @@ use paramcheck_rewriting_protocol::model::build::{all, any, equal, exists, foral
 use paramcheck_rewriting_protocol::model::{
     Action, Body, Expr, ExprKind, Local, Protocol, Quantifier, SafetyKind,
 };
+use paramcheck_rewriting_protocol::temporal::Division;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_syntax::parser::parse_safety;
-use paramcheck_rewriting_translation::monitor::{Case, Condition, Inexpressible, Monitor, Rewriter, Time};
+use paramcheck_rewriting_translation::monitor::{
+    Case, Condition, FairAction, Inexpressible, Monitor, Rewriter, Time,
+};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::source::Span;
 
@@ -97,11 +100,33 @@ pub fn check_monitors(
     Ok(())
 }
 
+/// The number of members that a set may have in one state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Extent {
+    /// Finitely many.
+    Finite,
+    /// Any number.
+    Arbitrary,
+}
+
+impl Extent {
+    /// Returns the extent that the sets of a claim may have. An action that is enabled for one member stays so until it
+    /// fires, unless only strong fairness applies. Then the members become disabled one by one.
+    pub fn of<S>(claim: &EventualClaim<S>) -> Extent {
+        match claim {
+            EventualClaim::Disabled { by: Assumed::Weak | Assumed::Progress, .. } => Extent::Arbitrary,
+            EventualClaim::Disabled { by: Assumed::Strong, .. }
+            | EventualClaim::Settles { .. }
+            | EventualClaim::Stops(_) => Extent::Finite,
+        }
+    }
+}
+
 /// Reads a set. Its first names are the [waiters](Monitor::waiters).
 ///
 /// # Errors
-/// The text is not a condition on these components, or the set may be infinite in some state.
-pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
+/// The text is not a condition on these components, or the set may exceed its `extent`.
+pub fn read_set(monitor: &Monitor, set: &Set, extent: Extent) -> Result<Condition, Rejection> {
     let invalid = || reject(format!("`{}` is not a condition on its components", set.condition));
     let binders = set.names.iter().map(|name| format!("exists {name}: ")).join("");
     let (written, diagnostics) =
@@ -121,16 +146,24 @@ pub fn read_set(monitor: &Monitor, set: &Set) -> Result<Condition, Rejection> {
     }
 
     // Every large instance must have all members of the set, and no others.
-    if lowered.ideal.is_some_and(|ideal| !monitor.protocol.is_finite_set(&ideal, set.names.len())) {
+    let is_allowed = |ideal: &Expr| match extent {
+        Extent::Finite => monitor.protocol.is_finite_set(ideal, set.names.len()),
+        Extent::Arbitrary => monitor.protocol.is_exact_set(ideal, set.names.len()),
+    };
+    if !lowered.ideal.as_ref().is_none_or(is_allowed) {
         return reject(format!("`{}` may depend on infinitely many values", set.condition));
     }
 
     let condition = Condition::new(&monitor.protocol, &names, body)?;
     let has_waiters =
         names.get(..monitor.waiters().len()).is_some_and(|first| have_same_types(first, monitor.waiters()));
-    // A set must be finite, or it could shrink forever.
-    let is_finite = names.iter().all(|name| name.ty.component().is_some());
-    if has_waiters && is_finite && !condition.is_only_for_properties() { Ok(condition) } else { invalid() }
+    // An instance has finitely many components and values of each type, but not of an opaque or ordered one.
+    let has_references = names.iter().all(|name| name.ty.component().is_some());
+    if has_waiters && has_references && !condition.is_only_for_properties() {
+        Ok(condition)
+    } else {
+        invalid()
+    }
 }
 
 /// Whether a set that only grows must become constant. One of numbers can grow forever, although it is always finite.
@@ -178,7 +211,7 @@ impl Obligations {
         let mut known = Established { monitor, claims: Vec::new() };
         let mut obligations = Vec::new();
         for (position, lemma) in argument.lemmas.iter().enumerate() {
-            let mut claim = lemma.claim.try_map(|set| read_set(monitor, set))?;
+            let mut claim = lemma.claim.try_map(|set| read_set(monitor, set, Extent::of(&lemma.claim)))?;
             known.check_side_conditions(&claim, granted)?;
             if let EventualClaim::Disabled { action, set, .. } = &mut claim {
                 *set = monitor.restricted(&monitor.actions[*action], set.clone())?;
@@ -336,10 +369,17 @@ impl Established<'_> {
             EventualClaim::Stops(stopped) => vec![truth(*stopped == step)],
             EventualClaim::Settles { ranks, order } => wait.unsettles(ranks, order.as_ref(), after),
             EventualClaim::Disabled { action, set, by } => {
-                let is_member = kind.action.is_some_and(|id| monitor.actions[*action].members.contains(&id));
-                let fires = if is_member { wait.contains(set, arguments) } else { truth(false) };
+                let FairAction { members, division, .. } = &monitor.actions[*action];
+                let is_member = kind.action.is_some_and(|id| members.contains(&id));
+                let fires = if is_member { wait.contains(set, *division, arguments) } else { truth(false) };
                 let lasting = if *by == Assumed::Strong { set } else { &self.enabled(*action, set)? };
-                vec![any([fires, wait.changes(lasting, &[], true, after)])]
+                let mut violations = vec![fires, wait.changes(lasting, &[], true, after)];
+
+                // Strong fairness disables the members one by one, so the whole run must have finitely many.
+                if *by == Assumed::Strong && !may_grow(monitor, set) {
+                    violations.push(wait.changes(set, &[], false, after));
+                }
+                vec![any(violations)]
             }
         };
 
@@ -449,10 +489,11 @@ impl<'a> Wait<'a> {
         self.rewriter.may_be(value, set, &values(&names), time)
     }
 
-    /// The first components among `arguments` are in `set`.
-    fn contains(&mut self, set: &Condition, arguments: &[Expr]) -> Expr {
+    /// The first `arguments` that a `division` includes are in `set`.
+    fn contains(&mut self, set: &Condition, division: Division, arguments: &[Expr]) -> Expr {
         let tuple = self.tuple(set);
-        let components = arguments.iter().filter(|argument| self.monitor.protocol.is_actor(&argument.ty));
+        let components =
+            arguments.iter().filter(|argument| division.includes(&self.monitor.protocol, &argument.ty));
         let is_chosen = all(values(&tuple)
             .into_iter()
             .zip(components)

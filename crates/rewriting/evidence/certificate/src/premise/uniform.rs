@@ -88,7 +88,7 @@ fn has_uniform_start<'a>(protocol: &'a Protocol, order: Order<'a>) -> bool {
     };
     conditions.retain(|condition| match condition.origin {
         ExprOrigin::ComputedStart(variable) => readers(variable) > 1,
-        ExprOrigin::Model | ExprOrigin::Bound => true,
+        ExprOrigin::Model | ExprOrigin::Bound | ExprOrigin::FieldOfVariant => true,
     });
 
     // Patterns are chosen when they are first needed, and revised in reverse order.

@@ -2,7 +2,7 @@
 //!
 //! Rules and variables are matched by their names, and components by document order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
@@ -127,6 +127,14 @@ fn members(instance: &Instance<'_>, shape: &Shape) -> Vec<Member> {
 enum Layout<'a> {
     Scalar(SlotId),
     Record(Vec<(&'a str, Layout<'a>)>),
+    /// A tag, and the record of the fields of all variants of `ty`.
+    Variant {
+        tag: SlotId,
+        ty: Type<'a>,
+        fields: Vec<(&'a str, Layout<'a>)>,
+    },
+    /// For each variant, the set of its members. They are records, or else the name of a variant without fields.
+    Variants(Vec<(&'a str, Layout<'a>)>),
     /// A Boolean slot for each possible member.
     Set(Vec<(Value<'a>, SlotId)>),
     Sequence {
@@ -154,7 +162,12 @@ impl Layout<'_> {
         match self {
             Layout::Scalar(slot) | Layout::Members(slot, _) => vec![*slot],
             Layout::Tables { length, cell } => [vec![*length], cell.slots()].concat(),
-            Layout::Record(fields) => fields.iter().flat_map(|(_, field)| field.slots()).collect(),
+            Layout::Record(fields) | Layout::Variants(fields) => {
+                fields.iter().flat_map(|(_, field)| field.slots()).collect()
+            }
+            Layout::Variant { tag, fields, .. } => {
+                fields.iter().flat_map(|(_, field)| field.slots()).chain([*tag]).collect()
+            }
             Layout::Set(members) => members.iter().map(|(_, slot)| *slot).collect(),
             Layout::Sequence { length, cells, .. } => {
                 cells.iter().flat_map(Layout::slots).chain([*length]).collect()
@@ -253,6 +266,33 @@ impl<'a> Decoder<'a> {
                 let content = Box::new(self.layout(address, ty, architecture, unused)?);
                 Ok(Layout::Optional { flag, ty: (**ty).clone(), content })
             }
+            Type::Variants(all) => {
+                let tag = take(address)?;
+                let fields =
+                    all.iter().flat_map(|(_, record)| fields_of(record)).unique_by(|(name, _)| *name);
+                let record = Type::Record(fields.cloned().collect());
+                let Layout::Record(fields) = self.layout(address, &record, architecture, unused)? else {
+                    unreachable!("a record has the layout of one")
+                };
+                Ok(Layout::Variant { tag, ty: ty.clone(), fields })
+            }
+            Type::Set(member) if let Type::Variants(all) = &**member => {
+                let mut parts = Vec::new();
+                for (name, record) in all {
+                    let path = if all.len() > 1 { format!(".{name}") } else { String::new() };
+                    let member = if fields_of(record).is_empty() {
+                        Type::Enumeration(vec![name])
+                    } else {
+                        record.clone()
+                    };
+                    let part = Type::Set(Box::new(member));
+                    parts.push((
+                        *name,
+                        self.layout(&address.extended(&path, &[]), &part, architecture, unused)?,
+                    ));
+                }
+                Ok(Layout::Variants(parts))
+            }
             Type::Set(ty) => {
                 if let Ok(slot) = take(address) {
                     return Ok(Layout::Members(slot, (**ty).clone()));
@@ -304,7 +344,21 @@ impl<'a> Decoder<'a> {
     /// Ends each sequence before its first invalid element, and resets its unused cells. Likewise for optional values.
     fn normalize(&self, layout: &Layout<'a>, state: &mut instance::State) {
         match layout {
-            Layout::Scalar(_) | Layout::Set(_) | Layout::Members(..) | Layout::Tables { .. } => {}
+            Layout::Scalar(_)
+            | Layout::Set(_)
+            | Layout::Variants(_)
+            | Layout::Members(..)
+            | Layout::Tables { .. } => {}
+            Layout::Variant { fields, .. } => {
+                let Value::Variant(_, used) = self.stored(layout, state) else {
+                    unreachable!("a tag names a variant")
+                };
+                for (_, field) in fields.iter().filter(|(name, _)| !used.contains_key(name)) {
+                    for slot in field.slots() {
+                        state[slot] = self.instance.unused_value(slot);
+                    }
+                }
+            }
             Layout::Optional { flag, ty, content } => {
                 self.normalize(content, state);
                 if state[*flag] == 0 || !ty.contains(&self.stored(content, state)) {
@@ -367,6 +421,26 @@ impl<'a> Decoder<'a> {
             Layout::Record(fields) => Value::Record(
                 fields.iter().map(|(name, field)| (*name, self.stored_at(field, state, key))).collect(),
             ),
+            Layout::Variant { tag, ty, fields } => {
+                let name = instance.protocol.symbol(instance.element(state, *tag, key));
+                let own = fields_of(ty.variant(name).expect("a tag names a variant"));
+                let used = fields.iter().filter(|(field, _)| own.iter().any(|(name, _)| name == field));
+                Value::Variant(
+                    name,
+                    used.map(|(name, field)| (*name, self.stored_at(field, state, key))).collect(),
+                )
+            }
+            Layout::Variants(parts) => {
+                let mut members = BTreeSet::new();
+                for (name, part) in parts {
+                    let Value::Set(part) = self.stored(part, state) else { unreachable!("a part is a set") };
+                    members.extend(part.into_iter().map(|member| match member {
+                        Value::Record(fields) => Value::Variant(name, fields),
+                        _ => Value::Variant(name, BTreeMap::new()),
+                    }));
+                }
+                Value::Set(members)
+            }
             Layout::Optional { flag, .. } if instance.element(state, *flag, key) == 0 => Value::None,
             Layout::Optional { content, .. } => self.stored_at(content, state, key),
             Layout::Sequence { length, cells, .. } => {
@@ -427,6 +501,8 @@ impl<'a> Decoder<'a> {
                     fields.iter().map(|(name, field)| format!("{name}: {}", self.text(field))).join(", ")
                 )
             }
+            Value::Variant(name, fields) if fields.is_empty() => (*name).to_owned(),
+            Value::Variant(name, fields) => format!("{name} {}", self.text(&Value::Record(fields.clone()))),
             Value::Opaque(ty, number) => format!("{ty}#{}", number + 1),
             Value::Sequence(elements) => format!("[{}]", self.list(elements)),
             Value::Set(members) => format!("{{{}}}", self.list(members)),
@@ -451,16 +527,25 @@ impl<'a> Decoder<'a> {
 }
 
 /// Returns the values that a parameter or a member of a set is lowered to: one for each field and each flag. An absent
-/// content has none.
+/// content has none. The name of a variant comes before its fields.
 pub(super) fn scalars<'a>(ty: &Type<'a>, value: &Value<'a>) -> Vec<Value<'a>> {
     match (ty, value) {
         (Type::Record(types), Value::Record(fields)) => {
             types.iter().flat_map(|(name, ty)| scalars(ty, &fields[name])).collect()
         }
+        (_, Value::Variant(name, fields)) if let Some(record) = ty.variant(name) => {
+            [vec![Value::Symbol(name)], scalars(record, &Value::Record(fields.clone()))].concat()
+        }
         (Type::Optional(_), Value::None) => vec![Value::Bool(false)],
         (Type::Optional(ty), _) => [vec![Value::Bool(true)], scalars(ty, value)].concat(),
         _ => vec![value.clone()],
     }
+}
+
+/// Returns the fields of a variant's record.
+fn fields_of<'a, 't>(record: &'t Type<'a>) -> &'t [(&'a str, Type<'a>)] {
+    let Type::Record(fields) = record else { unreachable!("the fields of a variant form a record") };
+    fields
 }
 
 /// Returns the member of a set whose fields are the next `scalars`.

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::model::{CHOICE, Expr, FLAG, Local};
+use paramcheck_base::index::Idx;
+use paramcheck_rewriting_protocol::model::{ActionId, CHOICE, Expr, FLAG, Local};
 use paramcheck_rewriting_protocol::{instance, semantics};
 
 use super::decoding::scalars;
@@ -146,10 +147,16 @@ impl<'a> Pair<'a> {
     }
 
     /// Decodes the arguments that the text gives a step, without the contents of absent ones.
-    fn lowered_arguments(&self, parameters: &[Local], values: &[i64]) -> Vec<Value<'a>> {
+    fn lowered_arguments(&self, action: ActionId, values: &[i64]) -> Vec<Value<'a>> {
+        let protocol = self.lowered.instance.protocol;
+        let variants = protocol.parameter_variants(action);
+
         let mut arguments = Vec::new();
         let mut absent = None;
-        for (Local { name, ty, .. }, &value) in parameters.iter().zip(values) {
+        for (Local { id, name, ty }, &value) in protocol.actions[action].parameters.iter().zip(values) {
+            let variant = variants.iter().find(|(first, _)| *first == id.index());
+            arguments.extend(variant.map(|(_, name)| Value::Symbol(name)));
+
             let path = absent.and_then(|optional| name.strip_prefix(optional));
             if name == CHOICE || path.is_some_and(|path| path.is_empty() || path.starts_with('.')) {
                 continue;
@@ -164,7 +171,7 @@ impl<'a> Pair<'a> {
     fn lowered_edge(&self, source: &State<'a>, step: &semantics::Step) -> Edge<'a> {
         let protocol = self.lowered.instance.protocol;
         let action = step.origin.action().map(|id| &protocol.actions[id]);
-        let parameters = action.map_or(&[][..], |action| &action.parameters);
+        let arguments = step.origin.action().map(|id| self.lowered_arguments(id, &step.arguments));
         let participants = step.moves.iter().map(|(participant, _)| Participant {
             component: self.decoder.position(participant.component),
             port: &protocol.architecture.ports[participant.port],
@@ -172,7 +179,7 @@ impl<'a> Pair<'a> {
 
         let label = Recorded {
             action: action.filter(|action| action.arrow.is_none()).map(|action| action.name.as_str()),
-            arguments: self.lowered_arguments(parameters, &step.arguments),
+            arguments: arguments.unwrap_or_default(),
             participants: participants.collect(),
         };
         let edge = Edge {

@@ -12,6 +12,7 @@ use super::{Inexpressible, Rewriter, StepKind, Time};
 use crate::local_deadlock::Watched;
 use crate::model::build::{all, any, compare, equal, exists, having, is, not, read, truth, value, values};
 use crate::model::{Action, Condition, Domain, Expr, Local, Protocol, Statement, VariableId};
+use crate::temporal::Division;
 
 /// The way in which the assignments of an action refer to the component.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,7 +50,11 @@ impl StepKind {
         for role in candidates.map(Role::Parameter).chain([Role::Indirect]) {
             let Ok(changes) = effect.changes(protocol, role) else { continue };
             if !is(&changes.body, false) {
-                cases.extend(changes.holds_for_some(rewriter, std::slice::from_ref(component)));
+                cases.extend(changes.holds_for_some(
+                    rewriter,
+                    Division::Components,
+                    std::slice::from_ref(component),
+                ));
             }
         }
         any(cases)

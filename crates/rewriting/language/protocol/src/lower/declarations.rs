@@ -22,7 +22,7 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use self::architecture::states;
-use self::types::{check_elements, nat, resolve, resolve_index, resolve_record};
+use self::types::{check_elements, nat, resolve, resolve_index, resolve_record, resolve_variants};
 use self::value_sorts::Extension;
 use super::{BUILT_IN, FAULT, did_you_mean, items};
 use crate::codes;
@@ -31,6 +31,7 @@ use crate::lower::values::expression::Lowering;
 use crate::lower::values::optional::with_unused;
 use crate::model::names::{Global, NamedCondition, Names};
 use crate::model::notation::{DataType, Elements, Part};
+use crate::model::variants::{Flat, VariantSet, VariantType};
 use crate::model::{Domain, Initial, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
 use crate::numbers::Numbers;
 
@@ -107,6 +108,16 @@ struct Declarer<'a> {
     report: &'a mut Vec<Diagnostic>,
 }
 
+/// The properties that all variables for one declared variable share.
+struct Declaration<'a> {
+    name: &'a Ident,
+    owner: Option<TypeId>,
+    /// The declared index types.
+    indices: &'a [Type],
+    /// Whether the declared type is not a scalar.
+    has_parts: bool,
+}
+
 /// Returns the diagnostic for a second definition of `name`.
 pub(crate) fn defined_twice(what: &str, name: &Ident, first: Span) -> Diagnostic {
     let message = format!("{what} `{}` is defined twice", name.text);
@@ -167,7 +178,13 @@ impl Declarer<'_> {
             Item::Definition(definition) => {
                 self.global(&definition.name, Global::Definition(Box::new(definition.clone())));
             }
-            Item::Type(definition) => written.extend(constituents(&definition.body)),
+            Item::Procedure(procedure) => {
+                self.global(&procedure.name, Global::Procedure(Box::new(procedure.clone())));
+            }
+            Item::Type(definition) => {
+                self.variant_names(definition);
+                written.extend(constituents(&definition.body));
+            }
             Item::Variables(variables) => written.extend(variable_types(variables)),
             Item::Component(component) => {
                 self.symbols(states(component));
@@ -184,6 +201,14 @@ impl Declarer<'_> {
             if let data::Type::Enumeration(values) = innermost(ty) {
                 self.symbols(values);
             }
+        }
+    }
+
+    fn variant_names(&mut self, definition: &data::TypeDefinition) {
+        let TypeBody::Variants(variants) = &definition.body else { return };
+        for variant in variants {
+            let symbol = self.protocol.symbols.push(variant.name.text.clone());
+            self.global(&variant.name, Global::Variant(symbol, definition.name.text.clone()));
         }
     }
 
@@ -256,7 +281,9 @@ impl Declarer<'_> {
         let positions: FxHashMap<&str, usize> =
             definitions.iter().map(|definition| definition.name.text.as_str()).zip(0..).collect();
         let position = |ty| match innermost(ty) {
-            data::Type::Named(name) => positions.get(name.text.as_str()).copied(),
+            data::Type::Named(name) | data::Type::Variant(name, _) => {
+                positions.get(name.text.as_str()).copied()
+            }
             _ => None,
         };
         let uses = |user: usize| constituents(&definitions[user].body).into_iter().filter_map(position);
@@ -273,6 +300,9 @@ impl Declarer<'_> {
             let ty = match body {
                 TypeBody::Alias(alias) => resolve(self.protocol, alias),
                 TypeBody::Record(fields) => resolve_record(self.protocol, fields, name.span),
+                // A name that is declared twice has no tag, and has been reported.
+                TypeBody::Variants(_) if !are_usable(self.protocol, self.report) => return Ok(()),
+                TypeBody::Variants(variants) => resolve_variants(self.protocol, name, variants),
                 TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => {
                     unreachable!("a sort is not derived")
                 }
@@ -342,54 +372,25 @@ impl Declarer<'_> {
             self.report.push(defined_twice("variable", name, self.protocol.variables[first].span));
         }
 
-        // A set is a Boolean array, with one further index for each field of its members.
         let first = VariableId::new(self.protocol.variables.len());
-        self.note_optionals(&declared);
+        let declaration =
+            Declaration { name, owner, indices, has_parts: !matches!(declared, DataType::Scalar(_)) };
+        self.note_composites(&declared);
         for (path, leaf) in declared.leaves() {
-            let is_content =
-                self.protocol.enclosing_flag(VariableId::new(self.protocol.variables.len())).is_some();
-            let (ty, member) = match leaf {
-                DataType::Scalar(ty) if is_content => (with_unused(self.protocol, ty), None),
-                DataType::Scalar(ty) => (ty.clone(), None),
-                DataType::Set(member) => (Type::BOOL, member.as_deref()),
-                DataType::Sequence(_) => (
-                    nat(self.protocol, name.span)
-                        .unwrap_or_else(|_| unreachable!("the type has been resolved")),
-                    None,
-                ),
-                DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
-            };
-
-            let variable = Variable {
-                name: format!("{}{path}", name.text),
-                owner,
-                indices: indices
-                    .iter()
-                    .chain(member.into_iter().flat_map(DataType::scalars))
-                    .cloned()
-                    .collect(),
-                ty,
-                initial: Initial::Any,
-                span: name.span,
-            };
-            self.report.extend(check_elements(name, &variable.indices).err());
-            let id = self.protocol.variables.push(variable);
-
-            if !matches!(declared, DataType::Scalar(_)) {
-                let part = Part {
-                    name: name.text.clone(),
-                    dimensions: indices.len(),
-                    path,
-                    member: member.cloned(),
-                };
-                self.protocol.names.notation.parts.insert(id, part);
-            }
+            self.add_leaf(&declaration, path, leaf);
         }
 
-        // The cells come last, so that the variables of the leaves are consecutive.
-        for (position, (_, leaf)) in declared.leaves().into_iter().enumerate() {
+        // Further arrays come last, so that the variables of the leaves are consecutive.
+        for (position, (path, leaf)) in declared.leaves().into_iter().enumerate() {
+            let id = VariableId::new(first.index() + position);
             if let DataType::Sequence(Some(element)) = leaf {
-                self.add_cells(VariableId::new(first.index() + position), element);
+                self.add_cells(id, element);
+            } else if let Some(member) = leaf.variant_members() {
+                let mut parts = vec![id];
+                for position in 1..member.variants().count() {
+                    parts.push(self.add_variant_part(&declaration, &path, member, position));
+                }
+                self.protocol.names.notation.variant_sets.push(VariantSet { member: member.clone(), parts });
             }
         }
 
@@ -404,18 +405,88 @@ impl Declarer<'_> {
         first
     }
 
-    /// Records the optional parts of `ty`, whose variables are declared next.
-    fn note_optionals(&mut self, ty: &DataType) {
+    /// Declares the variable for the leaf at `path`. For a set of variants, that is the array of the first one.
+    fn add_leaf(&mut self, declaration: &Declaration<'_>, path: String, leaf: &DataType) -> VariableId {
+        if let Some(member) = leaf.variant_members() {
+            return self.add_variant_part(declaration, &path, member, 0);
+        }
+
+        let is_content =
+            self.protocol.enclosing_value(VariableId::new(self.protocol.variables.len())).is_some();
+        let (ty, member) = match leaf {
+            DataType::Scalar(ty) if is_content => (with_unused(self.protocol, ty), None),
+            DataType::Scalar(ty) => (ty.clone(), None),
+            DataType::Set(member) => (Type::BOOL, member.as_deref().cloned().map(Flat::from)),
+            DataType::Sequence(_) => {
+                let length = nat(self.protocol, declaration.name.span);
+                (length.unwrap_or_else(|_| unreachable!("the type has been resolved")), None)
+            }
+            DataType::Record(_) | DataType::Optional(_) | DataType::Variant(_) => {
+                unreachable!("a leaf has no parts")
+            }
+        };
+        self.add_part(declaration, path, ty, member)
+    }
+
+    /// Declares the array for the variant at this `position`, in the set at `path`.
+    fn add_variant_part(
+        &mut self,
+        declaration: &Declaration<'_>,
+        path: &str,
+        member: &VariantType,
+        position: usize,
+    ) -> VariableId {
+        let variant = member.variants().nth(position).expect("the type has this variant");
+        let path = match member.only_variant() {
+            Some(_) => path.to_owned(),
+            None => format!("{path}.{}", variant.name),
+        };
+        self.add_part(declaration, path, Type::BOOL, Some(member.flat(variant)))
+    }
+
+    /// Declares one variable. A set is a Boolean array, with one further index for each field of its members.
+    fn add_part(
+        &mut self,
+        &Declaration { name, owner, indices, has_parts }: &Declaration<'_>,
+        path: String,
+        ty: Type,
+        member: Option<Flat>,
+    ) -> VariableId {
+        let fields = member.iter().flat_map(|member| member.ty.scalars());
+        let variable = Variable {
+            name: format!("{}{path}", name.text),
+            owner,
+            indices: indices.iter().chain(fields).cloned().collect(),
+            ty,
+            initial: Initial::Any,
+            span: name.span,
+        };
+        self.report.extend(check_elements(name, &variable.indices).err());
+        let id = self.protocol.variables.push(variable);
+
+        if has_parts {
+            let part = Part { name: name.text.clone(), dimensions: indices.len(), path, member };
+            self.protocol.names.notation.parts.insert(id, part);
+        }
+        id
+    }
+
+    /// Records the optional parts and the variants of `ty`, whose variables are declared next.
+    fn note_composites(&mut self, ty: &DataType) {
+        let first = self.protocol.variables.len();
+        let notation = &mut self.protocol.names.notation;
         for (position, optional) in ty.optionals() {
-            let flag = VariableId::new(self.protocol.variables.len() + position);
-            self.protocol.names.notation.optionals.insert(flag, optional.clone());
+            notation.optionals.insert(VariableId::new(first + position), optional.clone());
+        }
+        for (position, variant) in ty.variants() {
+            notation.variants.insert(VariableId::new(first + position), variant.clone());
         }
     }
 
     /// Declares the arrays for the elements of the sequence whose length is the variable `id`.
     fn add_cells(&mut self, id: VariableId, element: &DataType) {
         let length = self.protocol.variables[id].clone();
-        self.note_optionals(element);
+        self.note_composites(element);
 
         let mut cells = Vec::new();
         for ((path, _), ty) in element.leaves().into_iter().zip_eq(element.scalars()) {
@@ -510,6 +581,9 @@ pub(crate) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
         TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer => Vec::new(),
         TypeBody::Alias(alias) => vec![alias],
         TypeBody::Record(groups) => groups.iter().map(|fields| &fields.domain).collect(),
+        TypeBody::Variants(variants) => {
+            variants.iter().flat_map(|variant| &variant.fields).map(|fields| &fields.domain).collect()
+        }
     }
 }
 
@@ -528,11 +602,12 @@ pub(crate) fn variable_types(variables: &Variables) -> impl Iterator<Item = &dat
     variables.declared.iter().flat_map(|declared| &declared.indices).chain([&variables.domain])
 }
 
-/// Returns the parameters of the steps or the definition in `item`.
+/// Returns the parameters of the steps, the definition or the procedure in `item`.
 pub(crate) fn parameters(item: &Item) -> Vec<&data::Parameters> {
     let mut parameters = Vec::new();
     match item {
         Item::Definition(definition) => parameters.extend(&definition.parameters),
+        Item::Procedure(procedure) => parameters.extend(&procedure.parameters),
         Item::Action(action) => parameters.extend(&action.behavior.parameters),
         Item::Component(component) => {
             for item in &component.items {

@@ -180,7 +180,7 @@ fn has_only_plain_transitions(model: &Model) -> bool {
         }
         Item::Shape(shape) => shape.parts.iter().all(|part| part.values.is_empty()),
         Item::Rule(_) | Item::Link(_) | Item::System(_) | Item::Fairness(_) => true,
-        Item::Constant(_) | Item::Definition(_) | Item::Type(_) => true,
+        Item::Constant(_) | Item::Definition(_) | Item::Procedure(_) | Item::Type(_) => true,
         Item::Variables(_) | Item::Parameters(_) | Item::Assumption(_) => true,
         Item::Critical(_) | Item::Safety(_) | Item::Liveness(_) | Item::Response(_) => true,
     };
@@ -274,10 +274,11 @@ fn architectural_name(item: &Item) -> Option<&String> {
     }
 }
 
-/// Returns the name of a definition or a property.
+/// Returns the name of a `def` or a property.
 fn condition_name(item: &Item) -> Option<&str> {
     match item {
         Item::Definition(definition) => Some(&definition.name.text),
+        Item::Procedure(procedure) => Some(&procedure.name.text),
         Item::Safety(property) => Some(&property.name.text),
         Item::Liveness(property) => Some(&property.name.text),
         Item::Response(property) => Some(&property.name.text),

@@ -1,10 +1,12 @@
 //! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
 
 pub(crate) mod assignment;
+pub(crate) mod each;
 pub(crate) mod faults;
 pub(crate) mod forwarding;
 pub mod hints;
 pub mod history;
+pub(crate) mod procedures;
 pub(crate) mod stale;
 pub(crate) mod statement;
 pub(crate) mod temporal;
@@ -16,7 +18,9 @@ use paramcheck_rewriting_rules::bounds::MAX_BOUND;
 use paramcheck_rewriting_rules::codes::errors;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_rules::error::print::print_formula;
-use paramcheck_rewriting_syntax::ast::data::{self, Behavior, Expression, Parameters, Variables};
+use paramcheck_rewriting_syntax::ast::data::{
+    self, Behavior, Definition, Expression, Parameters, Procedure, Variables,
+};
 use paramcheck_rewriting_syntax::ast::{self, Atom, ComponentItem, Item, Model, StateSet};
 use paramcheck_rewriting_syntax::print;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -36,8 +40,10 @@ use crate::lower::values::optional::unused;
 use crate::lower::values::places::{Target, known_field};
 use crate::lower::values::sequences;
 use crate::lower::values::value::{Value, compatible_field, field_values};
+use crate::lower::values::variants::check_choice;
 use crate::model::names::Global;
 use crate::model::notation::DataType;
+use crate::model::variants::Flat;
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, ExprOrigin, Initial, Local, Override, PortTransition,
     Protocol, Safety, SafetyKind, Statement, States, Type, VariableId, build,
@@ -50,27 +56,45 @@ const MAX_LISTED: usize = 8;
 pub(crate) fn check_definitions(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
     let mut invalid = Vec::new();
     let mut scope = Scope::new(protocol);
-    for definition in
-        items!(model, Definition).filter(|definition| history::operands(protocol, definition).is_none())
-    {
-        scope.enter(Context::Definition);
-        let bound = definition.parameters.iter().try_for_each(|group| {
-            let ty = resolve(protocol, &group.domain)?;
-            group.names.iter().try_for_each(|name| scope.bind(name, &ty, Origin::Parameter).map(drop))
-        });
-        let checked = bound.and_then(|()| {
-            let bindings = std::mem::take(&mut scope.bindings);
-            scope.within(&definition.name, definition.body.span, bindings, |scope| {
-                scope.operand(&definition.body)
-            })
-        });
+    for item in &model.items {
+        let (name, checked) = match item {
+            Item::Definition(definition) if history::operands(protocol, definition).is_none() => {
+                let Definition { name, parameters, body, .. } = definition;
+                (name, check_body(&mut scope, name, parameters, body.span, |scope| scope.operand(body)))
+            }
+            Item::Procedure(Procedure { name, parameters, body, .. }) => {
+                (name, check_body(&mut scope, name, parameters, body.span, |scope| scope.block(body)))
+            }
+            _ => continue,
+        };
         if let Err(error) = &checked {
-            invalid.push((definition.name.text.clone(), error.clone()));
+            invalid.push((name.text.clone(), error.clone()));
         }
         report.extend(scope.errors(checked));
     }
     report.extend(scope.warnings);
     protocol.names.invalid.extend(invalid);
+}
+
+/// Runs `lower` on the `body` of the `def` with this name, for arbitrary arguments.
+fn check_body<'a, T>(
+    scope: &mut Scope<'a>,
+    name: &Ident,
+    parameters: &[Parameters],
+    body: Span,
+    lower: impl FnOnce(&mut Scope<'a>) -> Lowering<T>,
+) -> Lowering<()> {
+    scope.enter(Context::Definition);
+    for group in parameters {
+        let ty = resolve(scope.protocol, &group.domain)?;
+        for parameter in &group.names {
+            scope.bind_general(parameter, &ty, Origin::Parameter)?;
+        }
+    }
+
+    let bindings = std::mem::take(&mut scope.bindings);
+    scope.within(name, body, bindings, lower)?;
+    Ok(())
 }
 
 /// Fills in everything that the declarations of `protocol` leave open.
@@ -216,6 +240,15 @@ fn example(protocol: &Protocol, ty: &DataType) -> Option<String> {
         DataType::Sequence(_) => Some("[]".to_owned()),
         DataType::Scalar(ty) if protocol.is_unbounded_number(ty) => Some("0".to_owned()),
         DataType::Optional(_) => Some("none".to_owned()),
+        DataType::Variant(ty) => {
+            let variant = ty.variants().min_by_key(|variant| variant.fields.len())?;
+            let fields = variant.fields.iter().map(|(name, _)| format!("{name}: …")).join(", ");
+            Some(if fields.is_empty() {
+                variant.name.clone()
+            } else {
+                format!("{} {{{fields}}}", variant.name)
+            })
+        }
         DataType::Record(fields) => {
             let value = |ty| example(protocol, ty).unwrap_or("any".to_owned());
             Some(format!(
@@ -344,16 +377,19 @@ impl<'a> Lowerer<'a> {
             };
 
             let Some(value) = &variables.initial else {
-                let example = example(declarations, &declarations.names.declared[&id])
-                    .map(|value| format!("`= {value}`, or "))
-                    .unwrap_or_default();
+                let ty = &declarations.names.declared[&id];
+                let mut options =
+                    Vec::from_iter(example(declarations, ty).map(|value| format!("`= {value}`")));
+                if check_choice(ty, name.span).is_ok() {
+                    options.push("`= any` for every value of the type".to_owned());
+                }
                 let error = Diagnostic::new(
                     &codes::BAD_INITIAL_VALUE,
                     format!("`{}` has no initial value", name.text),
                     variables.span,
                     "",
                 );
-                return Err(error.help(format!("add {example}`= any` for every value of the type")));
+                return Err(error.help(format!("add {}", options.join(", or "))));
             };
 
             if declarations.counters.bounds.contains_key(&id) {
@@ -423,7 +459,12 @@ impl<'a> Lowerer<'a> {
         if ty.optionals().iter().any(is_chosen) {
             self.require_canonical(variable, value.span)?;
         }
-        Ok((variable.index()..).map(VariableId::new).zip(leaves).collect())
+
+        let mut values = Vec::new();
+        for (leaf, initial) in (variable.index()..).map(VariableId::new).zip(leaves) {
+            values.extend(declarations.set_parts(leaf).into_iter().map(|part| (part, initial.clone())));
+        }
+        Ok(values)
     }
 
     /// Adds the initial condition that the freely chosen leaves of a declared variable represent a value of its type.
@@ -447,6 +488,7 @@ impl<'a> Lowerer<'a> {
 
     fn initial_leaves(&mut self, ty: &DataType, written: &Expression) -> Lowering<Vec<Initial>> {
         if written.is_word("any") {
+            check_choice(ty, written.span)?;
             return Ok(vec![Initial::Any; ty.leaves().len()]);
         }
         if let (DataType::Record(types), data::Kind::Record(fields)) = (ty.content(), &written.kind) {
@@ -486,6 +528,20 @@ impl<'a> Lowerer<'a> {
             (Value::Record(fields), DataType::Record(types)) => {
                 for (name, ty) in types {
                     leaves.extend(self.constant_leaves(compatible_field(fields, name), ty, span)?);
+                }
+            }
+            (Value::Variant(variant), DataType::Variant(ty)) => {
+                leaves.push(self.initial_leaf(&variant.tag.clone().into(), &ty.tag, span)?);
+                for (name, ty) in &ty.fields {
+                    if variant.cases().all(|variant| variant.has(name)) {
+                        leaves.extend(self.constant_leaves(
+                            compatible_field(&variant.fields, name),
+                            ty,
+                            span,
+                        )?);
+                    } else {
+                        leaves.extend(ty.scalars().into_iter().map(|ty| unused_initial(self.protocol, ty)));
+                    }
                 }
             }
             _ => leaves.push(self.initial_leaf(value, ty, span)?),
@@ -537,18 +593,43 @@ impl<'a> Lowerer<'a> {
             {
                 Ok(Initial::OneOf(vec![1]))
             }
+            _ if ty.variant_members().is_some() => {
+                let message = "the initial value of a set of variants must be `{}`";
+                let error = Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "");
+                Err(error.help("add an action that inserts the first members"))
+            }
             _ => {
                 error("the initial value of a set must be `{}`, a whole finite type or `any`", "s == {a, b}")
             }
         }
     }
 
-    /// Adds an action, whose parameters are the names in scope.
-    fn add_action(&mut self, action: Action) {
-        let id = self.protocol.actions.push(action);
-        let written =
-            self.scope.bindings.iter().map(|binding| (binding.name.text.clone(), binding.value.ty()));
-        self.protocol.names.notation.parameters.insert(id, written.collect());
+    /// Adds the cases of the action or transition at `span`, one for each choice of the variants of its parameters. `lower`
+    /// lowers one, and leaves its parameters in scope.
+    fn add_action(
+        &mut self,
+        span: Span,
+        lower: impl Fn(&mut Scope<'a>, &Protocol) -> Lowering<Action>,
+    ) -> Lowering<()> {
+        let protocol = &*self.protocol;
+        let mut cases = self.scope.by_cases(span, |scope| {
+            let action = lower(scope, protocol)?;
+            Ok((action, signature(scope)))
+        })?;
+
+        // One case remains, so that the action keeps its name.
+        let is_dead = |(action, _): &(Action, _)| build::is(&action.body.guard, false);
+        if cases.iter().all(is_dead) {
+            cases.truncate(1);
+        } else {
+            cases.retain(|case| !is_dead(case));
+        }
+
+        for (action, signature) in cases {
+            let id = self.protocol.actions.push(action);
+            self.protocol.names.notation.parameters.insert(id, signature);
+        }
+        Ok(())
     }
 
     /// Lowers the brackets of an atom, and checks that its component has an initial state.
@@ -645,89 +726,42 @@ impl<'a> Lowerer<'a> {
         Ok(Initial::OneOf(states.into_iter().map(|state| values[state]).sorted().collect()))
     }
 
-    /// Lowers the guard and the block of a step, and adds the parameters that the block needs.
-    fn body(&mut self, behavior: &Behavior, parameters: &mut Vec<Local>, span: Span) -> Lowering<Body> {
-        // The ids of parameters are their positions, so the first attempt can only count the missing ones.
-        let mut body = self.written_body(behavior, span)?;
-        if self.scope.choices > 0 {
-            parameters.extend(self.scope.reserve_choices(parameters.len()));
-            body = self.written_body(behavior, span)?;
-        }
-
-        let mut conjuncts = Vec::new();
-        for argument in self.scope.bindings.iter().map(|binding| binding.value.clone()).collect_vec() {
-            conjuncts.extend(self.scope.canonical(&argument, &argument.ty(), Span::default())?);
-        }
-
-        let span = body.guard.span;
-        conjuncts.push(body.guard);
-        Ok(Body { guard: Expr::all(conjuncts, span), ..body })
-    }
-
-    fn written_body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
-        let guard = match &behavior.guard {
-            Some(guard) => self.scope.condition(guard),
-            None => Ok(Expr::constant(1, Type::BOOL, span)),
-        };
-        let Some(written) = &behavior.block else { return Ok(Body { guard: guard?, block: Vec::new() }) };
-        let (guard, block) = self.scope.independently(guard, |scope| scope.block(written))?;
-        Ok(Body { block: stale::with_tests(&mut self.scope, self.protocol, &guard, &block)?, guard })
-    }
-
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
         let WrittenTransition { port, behavior, span, .. } = *written;
-        let from = self.state_set(owner, written.from)?;
-        let to = written.to.map(|to| self.state(owner, to)).transpose()?;
-        if let (Some(_), Some(first)) = (port, behavior.parameters.first()) {
-            let error = Diagnostic::new(
-                &codes::PORT_NOT_LOCAL,
-                "a transition with a port cannot have parameters",
-                first.names[0].span,
-                "",
-            );
+        let arrow = Arrow {
+            owner,
+            from: self.state_set(owner, written.from)?,
+            to: written.to.map(|to| self.state(owner, to)).transpose()?,
+            guard: behavior.guard.as_ref().map(|guard| guard.span),
+            block: behavior.block.as_ref().map(|block| block.span),
+        };
+        let states = self.states_of(owner, span)?;
+
+        let Some(port) = port else {
+            let sources = match written.from {
+                StateSet::All(_) => "*".to_owned(),
+                StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
+            };
+            let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
+            return self.add_action(span, |scope, protocol| {
+                let mut locals = vec![scope.enter_component(Context::Step, owner, span)];
+                locals.extend(parameters(scope, &behavior.parameters)?);
+                let body = body(scope, protocol, behavior, &mut locals, span)?;
+                let body = with_arrow(scope, body, &arrow, states, &locals[0], span);
+                Ok(Action { name: name.clone(), arrow: Some(arrow.clone()), parameters: locals, body, span })
+            });
+        };
+
+        if let Some(first) = behavior.parameters.first() {
+            let message = "a transition with a port cannot have parameters";
+            let error = Diagnostic::new(&codes::PORT_NOT_LOCAL, message, first.names[0].span, "");
             return Err(error.help("remove the port, or declare an action with these parameters"));
         }
-        let context = if port.is_some() { Context::Port } else { Context::Step };
-        let mut locals = vec![self.scope.enter_component(context, owner, span)];
-        locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
-        let Body { guard, mut block } = self.body(behavior, &mut locals, span)?;
-
-        let states = self.states_of(owner, span)?;
-        let declarations = self.scope.protocol;
-        let ty = &declarations.variables[states.variable].ty;
-        let component = Expr::local(&locals[0], span);
-        let place = self.scope.place(states.variable, Some(Box::new(component)), span);
-        let value = |state: StateId| {
-            Expr::constant(
-                states.values[state],
-                Domain::Enumeration([states.values[state]].into()).into(),
-                span,
-            )
-        };
-        let current = Expr::read(place.clone(), ty.clone());
-        let is_in = |state: &StateId| Expr::compare(current.clone(), Comparison::Equal, value(*state), span);
-        let is_source = Expr::any(from.iter().map(is_in).collect(), span);
-        block.extend(to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
-        let body = Body { guard: Expr::all(vec![is_source, guard], span), block };
-
-        let guard = behavior.guard.as_ref().map(|guard| guard.span);
-        let block = behavior.block.as_ref().map(|block| block.span);
-        let arrow = Arrow { owner, from, to, guard, block };
-        if let Some(port) = port {
-            self.protocol.port_transitions.push(PortTransition {
-                port: self.ports[port.text.as_str()],
-                arrow,
-                body,
-                span,
-            });
-            return Ok(());
-        }
-        let sources = match written.from {
-            StateSet::All(_) => "*".to_owned(),
-            StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
-        };
-        let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
-        self.add_action(Action { name, arrow: Some(arrow), parameters: locals, body, span });
+        let mut locals = vec![self.scope.enter_component(Context::Port, owner, span)];
+        let body = body(&mut self.scope, self.protocol, behavior, &mut locals, span)?;
+        let body = with_arrow(&self.scope, body, &arrow, states, &locals[0], span);
+        let port = self.ports[port.text.as_str()];
+        self.protocol.port_transitions.push(PortTransition { port, arrow, body, span });
         Ok(())
     }
 
@@ -736,9 +770,87 @@ impl<'a> Lowerer<'a> {
         if let Some(first) = self.actions.insert(name.text.clone(), name.span) {
             return Err(defined_twice("action", name, first));
         }
-        let mut parameters = parameters(&mut self.scope, &behavior.parameters)?;
-        let body = self.body(behavior, &mut parameters, *span)?;
-        self.add_action(Action { name: name.text.clone(), arrow: None, parameters, body, span: *span });
-        Ok(())
+
+        self.add_action(*span, |scope, protocol| {
+            scope.enter(Context::Step);
+            let mut parameters = parameters(scope, &behavior.parameters)?;
+            let body = body(scope, protocol, behavior, &mut parameters, *span)?;
+            Ok(Action { name: name.text.clone(), arrow: None, parameters, body, span: *span })
+        })
     }
+}
+
+/// Returns the names and the lowered types of the parameters in scope.
+fn signature(scope: &Scope<'_>) -> Vec<(String, Flat)> {
+    let flat = |value: &Value| match value {
+        Value::Variant(known) => known.ty().flat(known.cases().next().expect("a case has one variant")),
+        other => other.ty().into(),
+    };
+    scope.bindings.iter().map(|binding| (binding.name.text.clone(), flat(&binding.value))).collect()
+}
+
+/// Lowers the guard and the block of a step, and adds the parameters that the block needs. `initialized` is the protocol
+/// of `scope` with its initial values.
+fn body(
+    scope: &mut Scope<'_>,
+    initialized: &Protocol,
+    behavior: &Behavior,
+    parameters: &mut Vec<Local>,
+    span: Span,
+) -> Lowering<Body> {
+    // The ids of parameters are their positions, so the first attempt can only count the missing ones.
+    let mut body = written_body(scope, initialized, behavior, span)?;
+    if scope.choices > 0 {
+        parameters.extend(scope.reserve_choices(parameters.len()));
+        body = written_body(scope, initialized, behavior, span)?;
+    }
+
+    let mut conjuncts = Vec::new();
+    for argument in scope.bindings.iter().map(|binding| binding.value.clone()).collect_vec() {
+        conjuncts.extend(scope.canonical(&argument, &argument.ty(), Span::default())?);
+    }
+
+    let span = body.guard.span;
+    conjuncts.push(body.guard);
+    Ok(Body { guard: scope.decided(Expr::all(conjuncts, span)), ..body })
+}
+
+fn written_body(
+    scope: &mut Scope<'_>,
+    initialized: &Protocol,
+    behavior: &Behavior,
+    span: Span,
+) -> Lowering<Body> {
+    let guard = match &behavior.guard {
+        Some(guard) => scope.condition(guard).map(|guard| scope.decided(guard)),
+        None => Ok(Expr::constant(1, Type::BOOL, span)),
+    };
+    let Some(written) = &behavior.block else { return Ok(Body { guard: guard?, block: Vec::new() }) };
+
+    let (guard, block) = scope.independently(guard, |scope| scope.block(written))?;
+    let block = scope.decided_block(block);
+    Ok(Body { block: stale::with_tests(scope, initialized, &guard, &block)?, guard })
+}
+
+/// Adds the test of the source states and the assignment of the target state to the body of a transition at `span`.
+fn with_arrow(
+    scope: &Scope<'_>,
+    body: Body,
+    arrow: &Arrow,
+    states: &States,
+    owner: &Local,
+    span: Span,
+) -> Body {
+    let place = scope.place(states.variable, Some(Box::new(Expr::local(owner, span))), span);
+    let value = |state: StateId| {
+        let symbol = states.values[state];
+        Expr::constant(symbol, Domain::Enumeration([symbol].into()).into(), span)
+    };
+    let current = Expr::read(place.clone(), scope.protocol.variables[states.variable].ty.clone());
+    let is_in = |state: &StateId| Expr::compare(current.clone(), Comparison::Equal, value(*state), span);
+    let is_source = Expr::any(arrow.from.iter().map(is_in).collect(), span);
+
+    let Body { guard, mut block } = body;
+    block.extend(arrow.to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
+    Body { guard: scope.decided(Expr::all(vec![is_source, guard], span)), block }
 }

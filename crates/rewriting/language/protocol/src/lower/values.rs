@@ -1,10 +1,11 @@
 //! Lowers expressions: resolves their names, checks their types, and reduces them to scalar expressions.
 //!
 //! Syntax enters at `expression`, whose `Scope` the other modules extend, and leaves as a `value`. Records, `sets`,
-//! `sequences` and `optional` values exist only here. `functions` lists the built-in functions, and `recovery` goes on
+//! `sequences`, `variants` and `optional` values exist only here. `cases` lowers a construct once for each variant. `functions` lists the built-in functions, and `recovery` goes on
 //! after an error.
 
 pub(crate) mod binders;
+pub(crate) mod cases;
 pub(crate) mod counts;
 pub(crate) mod equality;
 pub(crate) mod expression;
@@ -18,3 +19,4 @@ pub(crate) mod recovery;
 pub(crate) mod sequences;
 pub(crate) mod sets;
 pub(crate) mod value;
+pub(crate) mod variants;

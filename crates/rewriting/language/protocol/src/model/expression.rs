@@ -41,6 +41,8 @@ pub enum ExprOrigin {
     /// It gives this variable its [computed initial value](super::value_sorts::ValueSorts::computed_starts), and
     /// constrains nothing else. Only a whole initial condition has this origin.
     ComputedStart(VariableId),
+    /// An [`ExprKind::Present`] that tests whether a variant has the selected field.
+    FieldOfVariant,
 }
 
 /// The forms of an [`Expr`].

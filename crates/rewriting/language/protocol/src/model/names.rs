@@ -47,7 +47,10 @@ pub(crate) enum Global {
     Constant(i64),
     Variable(VariableId),
     Symbol(SymbolId),
+    /// A variant of the type with this name.
+    Variant(SymbolId, String),
     Definition(Box<ast::data::Definition>),
+    Procedure(Box<ast::data::Procedure>),
 }
 
 /// The definition of a safety property.

@@ -3,6 +3,7 @@
 //! A record is lowered to one variable or local name for each field. A set is lowered to a Boolean array with one
 //! further index for each field of its members. A sequence is lowered to its length, and one array for each field.
 //! An optional number, Boolean, enumeration or record is lowered to a Boolean flag, followed by its content.
+//! [Variants](super::variants) have their own module.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +11,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::TypeId;
 use rustc_hash::FxHashMap;
 
+use super::variants::{Flat, VariantSet, VariantType};
 use super::{ActionId, Domain, FLAG, NONE, Protocol, Type, VariableId};
 
 /// A type before records and sets are lowered.
@@ -22,8 +24,9 @@ pub(crate) enum DataType {
     Set(Option<Box<DataType>>),
     /// The type of the elements, which contain only scalars; `None` for the literal `[]`.
     Sequence(Option<Box<DataType>>),
-    /// The type of the content, which is a record, or a scalar without a `none` of its own.
+    /// The type of the content, which is a record, a variant, or a scalar without a `none` of its own.
     Optional(Box<DataType>),
+    Variant(Box<VariantType>),
 }
 
 /// The type of the flag of an optional value.
@@ -38,8 +41,13 @@ pub(crate) struct Notation {
     pub(crate) sequences: BTreeMap<VariableId, Elements>,
     /// The optional types that are not part of another, by their flags. The variables of a content follow its flag.
     pub(crate) optionals: BTreeMap<VariableId, DataType>,
+    /// The types of the stored variants, by their tags. The variables of the fields follow their tag.
+    pub(crate) variants: BTreeMap<VariableId, DataType>,
+    pub(crate) variant_sets: Vec<VariantSet>,
     /// The names and types of each action's parameters as written, including `self`.
-    pub(crate) parameters: FxHashMap<ActionId, Vec<(String, DataType)>>,
+    pub(crate) parameters: FxHashMap<ActionId, Vec<(String, Flat)>>,
+    /// For each action that `each` has divided, the value that each of its parameters has, if it has only one.
+    pub(crate) arguments: FxHashMap<ActionId, Vec<Option<i64>>>,
 }
 
 /// The elements of a stored sequence.
@@ -58,10 +66,10 @@ pub(crate) struct Part {
     pub(crate) name: String,
     /// The number of declared indices.
     pub(crate) dimensions: usize,
-    /// The fields that select the part, as in `.last.term`.
+    /// The fields that select the part, as in `.last.term`. In a set of several variants, the last is the variant.
     pub(crate) path: String,
     /// The type of the members, if the part is a set.
-    pub(crate) member: Option<DataType>,
+    pub(crate) member: Option<Flat>,
 }
 
 /// Looks up a field of a record.
@@ -82,17 +90,47 @@ impl DataType {
 
     /// Returns the outermost parts that have a flag, each with the position of that flag among the leaves.
     pub(crate) fn optionals(&self) -> Vec<(usize, &DataType)> {
-        let DataType::Record(fields) = self else {
-            return Vec::from_iter(matches!(self, DataType::Optional(_)).then_some((0, self)));
-        };
+        self.outermost(&|part| matches!(part, DataType::Optional(_)))
+    }
 
-        let mut optionals = Vec::new();
-        let mut offset = 0;
-        for (_, field) in fields {
-            optionals.extend(field.optionals().into_iter().map(|(position, ty)| (offset + position, ty)));
-            offset += field.leaves().len();
+    /// Returns the parts that are variants, each with the position of its tag among the leaves.
+    pub(crate) fn variants(&self) -> Vec<(usize, &DataType)> {
+        self.outermost(&|part| matches!(part, DataType::Variant(_)))
+    }
+
+    /// Returns the outermost parts that pass `test`, each with the position of its first leaf.
+    fn outermost(&self, test: &dyn Fn(&DataType) -> bool) -> Vec<(usize, &DataType)> {
+        if test(self) {
+            return vec![(0, self)];
         }
-        optionals
+
+        let mut found = Vec::new();
+        let mut offset = 0;
+        for (_, part) in self.parts() {
+            found.extend(part.outermost(test).into_iter().map(|(position, ty)| (offset + position, ty)));
+            offset += part.leaves().len();
+        }
+        found
+    }
+
+    /// Returns the direct parts, each with its path. A leaf has none.
+    fn parts(&self) -> Vec<(String, &DataType)> {
+        let (mut parts, fields) = match self {
+            DataType::Scalar(_) | DataType::Set(_) | DataType::Sequence(_) => return Vec::new(),
+            DataType::Optional(content) => {
+                return vec![(FLAG.to_owned(), &FLAG_TYPE), (String::new(), content)];
+            }
+            DataType::Record(fields) => (Vec::new(), fields),
+            DataType::Variant(ty) => (vec![(String::new(), &ty.tag)], &ty.fields),
+        };
+        parts.extend(fields.iter().map(|(name, field)| (format!(".{name}"), field)));
+        parts
+    }
+
+    /// Returns the type of the members, if this is a set of variants.
+    pub(crate) fn variant_members(&self) -> Option<&VariantType> {
+        let DataType::Set(Some(member)) = self else { return None };
+        if let DataType::Variant(ty) = &**member { Some(ty) } else { None }
     }
 
     /// Whether some leaf is a flag.
@@ -100,15 +138,16 @@ impl DataType {
         !self.optionals().is_empty()
     }
 
-    /// Returns the scalars, flags, sets and sequences, each with its path, in the order of declaration.
+    /// Returns the scalars, flags, tags, sets and sequences, each with its path, in the order of declaration.
     pub(crate) fn leaves(&self) -> Vec<(String, &DataType)> {
-        if let DataType::Optional(content) = self {
-            return [vec![(FLAG.to_owned(), &FLAG_TYPE)], content.leaves()].concat();
+        let parts = self.parts();
+        if parts.is_empty() {
+            return vec![(String::new(), self)];
         }
-        let DataType::Record(fields) = self else { return vec![(String::new(), self)] };
+
         let mut leaves = Vec::new();
-        for (name, field) in fields {
-            leaves.extend(field.leaves().into_iter().map(|(path, leaf)| (format!(".{name}{path}"), leaf)));
+        for (prefix, part) in parts {
+            leaves.extend(part.leaves().into_iter().map(|(path, leaf)| (format!("{prefix}{path}"), leaf)));
         }
         leaves
     }
@@ -119,6 +158,7 @@ impl DataType {
             DataType::Scalar(ty) => vec![ty],
             DataType::Optional(content) => [FLAG_TYPE.scalars(), content.scalars()].concat(),
             DataType::Record(fields) => fields.iter().flat_map(|(_, field)| field.scalars()).collect(),
+            DataType::Variant(_) => self.parts().into_iter().flat_map(|(_, part)| part.scalars()).collect(),
             DataType::Set(_) | DataType::Sequence(_) => Vec::new(),
         }
     }
@@ -130,6 +170,7 @@ impl DataType {
             DataType::Record(fields) => 1 + fields.iter().map(|(_, field)| field.size()).sum::<usize>(),
             DataType::Set(Some(member)) | DataType::Sequence(Some(member)) => 1 + member.size(),
             DataType::Optional(content) => 1 + content.size(),
+            DataType::Variant(ty) => 1 + ty.fields.iter().map(|(_, field)| field.size()).sum::<usize>(),
         }
     }
 
@@ -154,6 +195,7 @@ impl DataType {
                     .map(|(name, field)| Some((name.clone(), field.join(field_named(right, name)?)?)));
                 fields.collect::<Option<_>>().map(DataType::Record)
             }
+            (DataType::Variant(left), DataType::Variant(right)) => left.join(right).map(DataType::from),
             (DataType::Set(Some(left)), DataType::Set(Some(right))) => {
                 Some(DataType::Set(Some(Box::new(left.join(right)?))))
             }
@@ -188,17 +230,29 @@ impl Protocol {
         (variable.index() < flag.index() + ty.leaves().len()).then_some(*flag)
     }
 
-    /// Whether `variable` is a field of an optional record that is `none` only while the record is absent.
+    /// Returns the flag or the tag of the outermost optional value or variant that includes `variable`. The variable is
+    /// not always in use, and does not have an entry of its own in a trace.
+    pub fn enclosing_value(&self, variable: VariableId) -> Option<VariableId> {
+        self.enclosing_flag(variable).or_else(|| self.enclosing_tag(variable))
+    }
+
+    /// Whether `variable` is a field of an optional record or of a variant that is `none` only while it is unused.
     pub fn is_required_field(&self, variable: VariableId) -> bool {
-        let Some(flag) = self.enclosing_flag(variable) else { return false };
-        let leaves = self.names.notation.optionals[&flag].leaves();
-        matches!(leaves[variable.index() - flag.index()], (_, DataType::Scalar(ty)) if !ty.is_optional)
+        let Some(first) = self.enclosing_value(variable) else { return false };
+        let leaves = self.composite_type(first).expect("a flag or a tag has a type").leaves();
+        matches!(leaves[variable.index() - first.index()], (_, DataType::Scalar(ty)) if !ty.is_optional)
+    }
+
+    /// Returns the type of the variant or of the outermost optional value whose tag or flag is `variable`.
+    pub(crate) fn composite_type(&self, variable: VariableId) -> Option<&DataType> {
+        let Notation { optionals, variants, .. } = &self.names.notation;
+        optionals.get(&variable).or_else(|| variants.get(&variable))
     }
 
     /// Returns the path of each field of a member, such as `.src`, if `variable` stores a set. These fields are its last indices.
     pub fn member_fields(&self, variable: VariableId) -> Option<Vec<String>> {
         let member = self.names.notation.parts.get(&variable)?.member.as_ref()?;
-        Some(member.leaves().into_iter().map(|(path, _)| path).collect())
+        Some(member.ty.leaves().into_iter().map(|(path, _)| path).collect())
     }
 
     /// Whether `variable` stores a set.

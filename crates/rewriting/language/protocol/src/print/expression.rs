@@ -7,6 +7,7 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 
+use super::StoredText;
 use crate::model::{
     Arithmetic, Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, build,
 };
@@ -217,10 +218,29 @@ impl<'a> Printer<'a> {
     }
 
     fn comparison(&mut self, comparison: Comparison, sides: &[Expr]) -> Option<Form> {
+        // The text of a checked value has the same runtime error.
+        if let [Expr { kind: ExprKind::If(parts), .. }, other] = sides
+            && self.is_check(parts)
+            && parts[1].kind.variable().is_some_and(|variable| self.protocol.is_tag(variable))
+        {
+            return self.given(&parts[0], true, |printer| {
+                printer.comparison(comparison, &[parts[1].clone(), other.clone()])
+            });
+        }
+
         // The encoding tests in this way whether a number is within the bound.
         if self.is_number(&sides[0]) && matches!(sides[1].kind, ExprKind::Constant(NONE)) {
             return None;
         }
+        if let [Expr { kind: ExprKind::Read(place), .. }, Expr { kind: ExprKind::Constant(tag), .. }] = sides
+            && self.protocol.is_tag(place.variable)
+        {
+            let variants = [self.protocol.symbol(*tag)];
+            let test = self.given_position(place, |stored, known| stored.is_among(&variants, known))?;
+            let text = if comparison == Comparison::Equal { test } else { format!("!({test})") };
+            return Some(Precedence::Comparison.of(text));
+        }
+
         let sides = self.texts(sides, Precedence::Sum)?;
         Some(Precedence::Comparison.of(sides.join(&format!(" {} ", comparison.symbol()))))
     }
@@ -308,32 +328,52 @@ impl<'a> Printer<'a> {
     /// Writes the value that a place stores. In an absent optional value or an unused cell, that is a placeholder, which
     /// the model cannot read.
     fn read(&mut self, place: &Place) -> Option<Form> {
+        // The language can test a tag, but has no name for it.
         let protocol = self.protocol;
-        let is_arithmetic = protocol.is_arithmetic(place.variable);
-        let owner = match &place.owner {
-            Some(owner) if is_arithmetic => Some(self.text(owner, Precedence::Sum)?),
-            Some(owner) => Some(self.text(owner, Precedence::Atom)?),
-            None => None,
-        };
-        let indices = self.texts(&place.indices, Precedence::Sum)?;
-        let stored = protocol.guarded_text(place.variable, owner.as_deref(), &indices);
+        if protocol.is_tag(place.variable) {
+            return None;
+        }
 
-        let text = match place.indices.last().map(|position| &position.kind) {
-            Some(ExprKind::If(parts)) if self.is_check(parts) => {
-                self.given(&parts[0], true, |printer| stored.assuming(&printer.known))
-            }
-            _ => stored.assuming(&self.known),
-        };
-        let precedence = if text != stored.place {
+        let (text, is_plain) = self.given_position(place, |stored, known| {
+            let text = stored.assuming(known);
+            let is_plain = text == stored.place;
+            (text, is_plain)
+        })?;
+        let precedence = if !is_plain {
             Precedence::Atom
         } else if protocol.is_written_as_test(place.variable) {
             Precedence::Comparison
-        } else if is_arithmetic {
+        } else if protocol.is_arithmetic(place.variable) {
             Precedence::Sum
         } else {
             Precedence::Atom
         };
         Some(precedence.of(text))
+    }
+
+    /// Runs `write` on the text of a place, and on the tests that hold where it is read. These include the check of its
+    /// position in a sequence.
+    fn given_position<T>(
+        &mut self,
+        place: &Place,
+        write: impl FnOnce(&StoredText, &[String]) -> T,
+    ) -> Option<T> {
+        let owner = match &place.owner {
+            Some(owner) if self.protocol.is_arithmetic(place.variable) => {
+                Some(self.text(owner, Precedence::Sum)?)
+            }
+            Some(owner) => Some(self.text(owner, Precedence::Atom)?),
+            None => None,
+        };
+        let indices = self.texts(&place.indices, Precedence::Sum)?;
+        let stored = self.protocol.guarded_text(place.variable, owner.as_deref(), &indices);
+
+        Some(match place.indices.last().map(|position| &position.kind) {
+            Some(ExprKind::If(parts)) if self.is_check(parts) => {
+                self.given(&parts[0], true, |printer| write(&stored, &printer.known))
+            }
+            _ => write(&stored, &self.known),
+        })
     }
 
     /// Writes the binder and the body of a quantifier or a sum, as in `m in net: m.amount`.

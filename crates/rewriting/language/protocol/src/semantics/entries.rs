@@ -1,8 +1,9 @@
-//! A state as traces and pictures show it: the slots of a set, a sequence or an optional value form one entry, and every
+//! A state as traces and pictures show it: the slots of a set, a sequence, a variant or an optional value form one entry, and every
 //! other slot is its own. The slots for arithmetic have no entry.
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
+use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::list::list_items;
 
 use crate::instance::{EMPTY, Instance, Slot, SlotId, State};
@@ -12,16 +13,23 @@ use crate::model::{FLAG, VariableId};
 /// Slots that are shown as one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The first slot. That of a sequence stores its length, and that of an optional value its flag.
+    /// The first slot. That of a sequence stores its length, that of an optional value its flag, and that of a variant its tag.
     pub first: SlotId,
     /// Whether the entry is a set, with one slot for each possible member.
     pub is_set: bool,
     /// Whether the entry is a sequence.
     pub is_sequence: bool,
-    /// Whether the entry is an optional value with a flag.
+    /// Whether the entry is an optional value with a flag, or a variant with a tag.
     pub has_flag: bool,
     /// The number of consecutive slots from the first.
     count: usize,
+}
+
+impl Entry {
+    /// Returns the consecutive slots from the first.
+    fn own_slots(self) -> impl Iterator<Item = SlotId> {
+        (self.first.index()..self.first.index() + self.count).map(SlotId::new)
+    }
 }
 
 impl Instance<'_> {
@@ -37,8 +45,15 @@ impl Instance<'_> {
         let mut first = 0;
         for slots in self.slots.as_slice().chunk_by(is_same_entry) {
             let variable = slots[0].variable;
-            if !self.protocol.is_auxiliary(variable) && self.protocol.enclosing_flag(variable).is_none() {
-                entries.push(self.entry(variable, SlotId::new(first), slots.len()));
+            let entry = self.entry(variable, SlotId::new(first), slots.len());
+            let is_inner = self.protocol.is_auxiliary(variable)
+                || self
+                    .protocol
+                    .set_parts(variable)
+                    .iter()
+                    .any(|part| self.protocol.enclosing_value(*part).is_some());
+            if !is_inner && self.entry_parts(entry)[0].first == entry.first {
+                entries.push(entry);
             }
             first += slots.len();
         }
@@ -50,14 +65,15 @@ impl Instance<'_> {
             first,
             is_set: self.protocol.is_set(variable),
             is_sequence: self.protocol.cells(variable).is_some(),
-            has_flag: self.protocol.names.notation.optionals.contains_key(&variable),
+            has_flag: self.protocol.composite_type(variable).is_some()
+                && self.protocol.enclosing_flag(variable).is_none(),
             count,
         }
     }
 
     /// Returns the type of an entry that has a flag.
     fn optional_type(&self, entry: Entry) -> Option<&DataType> {
-        entry.has_flag.then(|| &self.protocol.names.notation.optionals[&self.slots[entry.first].variable])
+        if entry.has_flag { self.protocol.composite_type(self.slots[entry.first].variable) } else { None }
     }
 
     /// Splits an entry that has a flag into that flag and the leaves of its content. Any other entry is its only leaf.
@@ -68,20 +84,38 @@ impl Instance<'_> {
         let flag = &self.slots[entry.first];
         for offset in 1..ty.leaves().len() {
             let variable = VariableId::new(flag.variable.index() + offset);
-            let mut indices = flag.indices.clone();
-            let mut count = 1;
-            for field in
-                &self.protocol.variables[variable].indices[flag.indices.len()..self.slot_dimensions(variable)]
-            {
-                indices.extend(self.values(field).next());
-                count *= self.values(field).count();
-            }
-
-            // A set without possible members has no slot.
-            let first = if count == 0 { None } else { self.slot(variable, flag.owner, &indices) };
-            leaves.push(self.entry(variable, first.unwrap_or(entry.first), count));
+            let mut parts = self.protocol.set_parts(variable).into_iter();
+            let leaf = parts.find_map(|part| self.sibling(part, flag.owner, &flag.indices));
+            leaves.push(leaf.unwrap_or(self.entry(variable, entry.first, 0)));
         }
         leaves
+    }
+
+    /// Returns the entry of `variable` with this owner and these declared indices. A set without possible members has
+    /// no slot, and so no entry.
+    fn sibling(&self, variable: VariableId, owner: Option<ComponentId>, address: &[i64]) -> Option<Entry> {
+        let mut indices = address.to_vec();
+        let mut count = 1;
+        for field in &self.protocol.variables[variable].indices[address.len()..self.slot_dimensions(variable)]
+        {
+            indices.push(self.values(field).next()?);
+            count *= self.values(field).count();
+        }
+        Some(self.entry(variable, self.slot(variable, owner, &indices)?, count))
+    }
+
+    /// Splits a set of variants into those of its arrays that have slots. Any other entry is its only part.
+    fn entry_parts(&self, entry: Entry) -> Vec<Entry> {
+        let Slot { variable, owner, indices, .. } = &self.slots[entry.first];
+        let Some(set) = self.protocol.variant_set(*variable) else { return vec![entry] };
+
+        let address = &indices[..self.protocol.dimensions(*variable)];
+        set.parts.iter().filter_map(|part| self.sibling(*part, *owner, address)).collect()
+    }
+
+    /// Returns the variables of an entry's first slot, or of all parts of a set.
+    pub fn entry_variables(&self, entry: Entry) -> Vec<VariableId> {
+        self.protocol.set_parts(self.slots[entry.first].variable)
     }
 
     /// Returns the content, if the entry is an optional scalar that is present in `state`.
@@ -123,14 +157,15 @@ impl Instance<'_> {
                 fields.extend(self.entry_slots(*leaf));
             }
         }
-        (entry.first.index()..entry.first.index() + entry.count).map(SlotId::new).chain(fields)
+        self.entry_parts(entry).into_iter().flat_map(Entry::own_slots).chain(fields)
     }
 
     /// Whether an entry is a set or a sequence whose content is in tables.
     pub fn is_tabled(&self, entry: Entry) -> bool {
-        let content =
-            self.elements(entry).map_or(self.slots[entry.first].variable, |elements| elements.cells[0]);
-        self.has_tables(content)
+        match self.elements(entry) {
+            Some(elements) => self.has_tables(elements.cells[0]),
+            None => self.entry_variables(entry).into_iter().any(|part| self.has_tables(part)),
+        }
     }
 
     fn elements(&self, entry: Entry) -> Option<&Elements> {
@@ -139,7 +174,7 @@ impl Instance<'_> {
 
     /// Returns the name of an entry without its owner, as in `log[1].term` or `votes`.
     pub fn entry_name(&self, entry: Entry) -> String {
-        let name = self.protocol.part_text(self.slots[entry.first].variable, &self.index_names(entry.first));
+        let name = self.protocol.whole_text(self.slots[entry.first].variable, &self.index_names(entry.first));
         name.trim_end_matches(FLAG).to_owned()
     }
 
@@ -168,15 +203,18 @@ impl Instance<'_> {
                 fields.into_iter().map(|(slot, value)| self.value_name(self.slot_type(slot), value));
             return format!("[{}]", (0..length).map(|_| ty.text(&mut names)).join(", "));
         }
-        if self.is_tabled(entry) {
-            let table = self.table(state, entry.first);
-            return format!("{{{}}}", table.rows().map(|row| self.member_name(entry.first, row)).join(", "));
-        }
         if !entry.is_set {
             return self.value_name(self.slot_type(entry.first), state[entry.first]);
         }
-        let mut members =
-            self.entry_slots(entry).filter(|slot| state[*slot] != 0).map(|slot| self.member_name(slot, &[]));
+
+        let mut members = Vec::new();
+        for slot in self.entry_slots(entry) {
+            if self.has_tables(self.slots[slot].variable) {
+                members.extend(self.table(state, slot).rows().map(|row| self.member_name(slot, row)));
+            } else if state[slot] != 0 {
+                members.push(self.member_name(slot, &[]));
+            }
+        }
         format!("{{{}}}", members.join(", "))
     }
 
@@ -191,32 +229,31 @@ impl Instance<'_> {
         if !entry.is_set {
             return self.value_named(self.slot_type(entry.first), text).map(|value| vec![value]);
         }
-        let mut rest = text.strip_prefix('{')?.strip_suffix('}')?;
-        if self.is_tabled(entry) {
-            return Some(vec![self.table_named(entry.first, rest)?]);
-        }
 
+        // The members are listed in the order of the slots.
+        let mut members = list_items(text.strip_prefix('{')?.strip_suffix('}')?).into_iter().peekable();
         let mut values = Vec::new();
         for slot in self.entry_slots(entry) {
-            let after = rest.strip_prefix(self.member_name(slot, &[]).as_str());
-            let after =
-                after.and_then(|after| if after.is_empty() { Some(after) } else { after.strip_prefix(", ") });
-            values.push(after.is_some().into());
-            rest = after.unwrap_or(rest);
+            if self.has_tables(self.slots[slot].variable) {
+                let keys = std::iter::from_fn(|| {
+                    let key = self.key_named(slot, members.peek()?)?;
+                    members.next();
+                    Some(key)
+                });
+                let keys = keys.collect_vec();
+                values.push(self.handle(slot, keys.iter().map(|key| (&key[..], 1))));
+            } else {
+                values.push(members.next_if_eq(&self.member_name(slot, &[]).as_str()).is_some().into());
+            }
         }
-        rest.is_empty().then_some(values)
+        members.next().is_none().then_some(values)
     }
 
-    /// Returns the handle of the set for `slot` with the members in this list.
-    fn table_named(&self, slot: SlotId, list: &str) -> Option<i64> {
-        let variable = self.slots[slot].variable;
-        let member = self.protocol.names.notation.parts[&variable].member.as_ref()?;
-        let mut keys = Vec::new();
-        for item in list_items(list) {
-            let fields = member.scalars().into_iter().zip(member.leaf_texts(item)?);
-            keys.push(fields.map(|(ty, text)| self.value_named(ty, text?)).collect::<Option<Vec<_>>>()?);
-        }
-        Some(self.handle(slot, keys.iter().map(|key| (&key[..], 1))))
+    /// Returns the row for a `member` in the table of `slot`, if that can have it.
+    fn key_named(&self, slot: SlotId, member: &str) -> Option<Vec<i64>> {
+        let flat = self.protocol.names.notation.parts[&self.slots[slot].variable].member.as_ref()?;
+        let fields = flat.ty.scalars().into_iter().zip(flat.leaf_texts(member)?);
+        fields.map(|(ty, text)| self.value_named(ty, text?)).collect()
     }
 
     /// Like [`Instance::entry_named`], for an optional value.

@@ -11,15 +11,14 @@ use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_rules::live::Places;
 use paramcheck_rewriting_unfolding::marking::evaluate;
 use paramcheck_rewriting_unfolding::net::ComponentId;
-use paramcheck_text::source::Span;
 use smallvec::SmallVec;
 
 use super::{Fault, Halt, Interpreter, UNSET};
 use crate::instance::{SlotId, State, Storage, component};
 use crate::model::value_sorts::NO_ELEMENT;
 use crate::model::{
-    ABSENT, Arithmetic, Domain, Expr, ExprKind, FLAG, Initial, Local, NONE, Place, Quantifier, Relation,
-    Statement, Type,
+    ABSENT, Arithmetic, Domain, Expr, ExprKind, ExprOrigin, FLAG, Initial, Local, NONE, Place, Quantifier,
+    Relation, Statement, Type,
 };
 
 /// The runtime error of a natural number below 0, which is encoded as `none`.
@@ -277,7 +276,7 @@ impl<'a> Evaluator<'a> {
                 unreachable!("the caller handles these forms")
             }
             ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
-            ExprKind::Present(flag) => self.require(flag, expression.span).map(|()| 1)?,
+            ExprKind::Present(flag) => self.require(flag, expression).map(|()| 1)?,
             ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
             ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
 
@@ -360,10 +359,12 @@ impl<'a> Evaluator<'a> {
         Ok(if instance.numbers(&variable.ty).contains(&neighbor) { neighbor } else { NONE })
     }
 
-    /// Fails unless the optional value with this flag, which is used at `span`, is present.
-    fn require(&mut self, flag: &Expr, span: Span) -> Result<(), Halt> {
+    /// Fails unless the `flag` of an [`ExprKind::Present`] holds.
+    fn require(&mut self, flag: &Expr, &Expr { span, origin, .. }: &Expr) -> Result<(), Halt> {
         if self.holds(flag)? {
             return Ok(());
+        } else if origin == ExprOrigin::FieldOfVariant {
+            return Err(Halt::Fault(Fault { span, problem: "the variant has no such field".to_owned() }));
         }
 
         let mut problem = ABSENT.to_owned();

@@ -30,7 +30,9 @@ pub enum Grouping {
     /// Not at all.
     #[default]
     Unchanged,
-    /// `each p`: there is one action for each participant on the port, and for each of its written transitions.
+    /// `each p`: there is one action for each participant on the port, and for each of its written transitions. For a
+    /// [`Subject::Action`], there is one for each value of its parameters of unbounded types. That does not imply the same
+    /// fairness for the whole action.
     Each,
     /// `p | q`: the actions in which one component takes part by a member of the union with this number are one.
     Union(usize),

@@ -48,6 +48,8 @@ pub enum Kind {
     Sequence(Vec<Expression>),
     /// `{src: n, kind: ack}`, with at least one field.
     Record(Vec<NamedValue>),
+    /// `reply {client: c, id: 2}`, with at least one field. A variant without fields is a [`Kind::Name`].
+    Variant(Ident, Vec<NamedValue>),
     /// A `wsks` formula or an arrangement.
     Formula(Box<ComponentFormula>),
     /// `(e)`. The tree keeps parentheses, so a printer never has to add any.
@@ -64,6 +66,10 @@ pub enum Kind {
     Binary(Operator, Box<[Expression; 2]>),
     /// `e in {a, b}`
     In(Box<[Expression; 2]>),
+    /// `m is reply`
+    Is(Box<Expression>, Ident),
+    /// `let x = e: body`
+    Let(Ident, Box<[Expression; 2]>),
     /// `if c then a else b`
     If(Box<[Expression; 3]>),
     /// `forall i, j in Proc: e`
@@ -212,6 +218,8 @@ impl Binder {
 pub enum Type {
     /// `bool`, a component type or a declared type.
     Named(Ident),
+    /// `Msg.reply`: a type, and one of its variants. In a [`Binder`], this text is a [`Type::Members`].
+    Variant(Ident, Ident),
     /// `0..N`
     Range(Box<[Expression; 2]>),
     /// `{a, b}`, with at least one value. Never in a [`Binder`], where this is a set.
@@ -233,6 +241,7 @@ impl Type {
     pub fn span(&self) -> Span {
         match self {
             Type::Named(name) => name.span,
+            Type::Variant(name, variant) => name.span.to(variant.span),
             Type::Set(inner) | Type::Sequence(inner) | Type::Optional(inner) => inner.span(),
             Type::Members(operand) | Type::Below(_, operand) => operand.span,
             Type::Range(bounds) => bounds[0].span.to(bounds[1].span),
@@ -263,6 +272,19 @@ pub struct Definition {
     pub span: Span,
 }
 
+/// `def NAME(parameters) { … }`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Procedure {
+    /// The name.
+    pub name: Ident,
+    /// The parameters.
+    pub parameters: Vec<Parameters>,
+    /// The statements that a call stands for.
+    pub body: Block,
+    /// The span of the item.
+    pub span: Span,
+}
+
 /// `type Data`, `type Id ordered` or `type Bit = 0..1`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TypeDefinition {
@@ -289,6 +311,17 @@ pub enum TypeBody {
     Alias(Type),
     /// `{src, dst: Proc, kind: Kind}`, with at least one field.
     Record(Vec<Fields>),
+    /// `request {id: Id} | stop`, with at least two variants.
+    Variants(Vec<Variant>),
+}
+
+/// `request {client: Client, id: Id}` or `stop`, in the definition of a type.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Variant {
+    /// The name.
+    pub name: Ident,
+    /// The fields. There may be none.
+    pub fields: Vec<Fields>,
 }
 
 /// `src, dst: Proc`, in a record type.
@@ -365,6 +398,18 @@ pub struct Block {
     pub span: Span,
 }
 
+impl Block {
+    /// Calls `each` on every statement, including the nested ones.
+    pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Statement)) {
+        for statement in &self.statements {
+            each(statement);
+            for block in statement.kind.blocks() {
+                block.visit(each);
+            }
+        }
+    }
+}
+
 /// A statement of a block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
@@ -385,6 +430,8 @@ pub enum StatementKind {
     Assert(Expression),
     /// `let x = e`
     Let(Ident, Expression),
+    /// `answer(m)`: a call of a procedure.
+    Call(Ident, Vec<Expression>),
     /// `if a { … } else if b { … } else { … }`: at least one condition with its block, and the last block.
     If(Vec<(Expression, Block)>, Option<Block>),
     /// `for j in Proc { … }`
@@ -394,7 +441,22 @@ pub enum StatementKind {
 impl StatementKind {
     /// Whether the statement ends with `;`, rather than with a block.
     pub(crate) fn is_simple(&self) -> bool {
-        !matches!(self, StatementKind::If(..) | StatementKind::For(..))
+        self.blocks().is_empty()
+    }
+
+    /// Returns the blocks that the statement directly contains.
+    pub fn blocks(&self) -> Vec<&Block> {
+        match self {
+            StatementKind::If(branches, otherwise) => {
+                branches.iter().map(|(_, block)| block).chain(otherwise).collect()
+            }
+            StatementKind::For(_, body) => vec![body],
+            StatementKind::Assign(_)
+            | StatementKind::Update(..)
+            | StatementKind::Assert(_)
+            | StatementKind::Let(..)
+            | StatementKind::Call(..) => Vec::new(),
+        }
     }
 }
 
@@ -524,6 +586,7 @@ impl Expression {
         match &self.kind {
             Kind::Number(_) | Kind::Name(_) | Kind::Count(_) | Kind::Formula(_) => Vec::new(),
             Kind::Field(inner, _)
+            | Kind::Is(inner, _)
             | Kind::Parenthesized(inner)
             | Kind::Not(inner)
             | Kind::Negative(inner)
@@ -537,7 +600,9 @@ impl Expression {
                 });
                 domains.chain([&**body]).collect()
             }
-            Kind::Record(fields) => fields.iter().map(|field| &field.value).collect(),
+            Kind::Record(fields) | Kind::Variant(_, fields) => {
+                fields.iter().map(|field| &field.value).collect()
+            }
             Kind::Index(first, rest) => [&**first].into_iter().chain(rest).collect(),
             Kind::Call(_, operands)
             | Kind::Closure(_, operands)
@@ -545,7 +610,9 @@ impl Expression {
             | Kind::Or(operands)
             | Kind::Set(operands)
             | Kind::Sequence(operands) => operands.iter().collect(),
-            Kind::Binary(_, operands) | Kind::In(operands) => operands.iter().collect(),
+            Kind::Binary(_, operands) | Kind::In(operands) | Kind::Let(_, operands) => {
+                operands.iter().collect()
+            }
             Kind::If(operands) => operands.iter().collect(),
         }
     }

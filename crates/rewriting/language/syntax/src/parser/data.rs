@@ -6,20 +6,20 @@ use std::collections::BTreeSet;
 
 use nom::Parser;
 use nom::combinator::cut;
-use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::expression::{
-    begins_quantifier, begins_record, binder, expression, target, type_of, within_limit,
+    begins_match, begins_quantifier, begins_record, binder, expression, no_match, target, type_of,
+    within_limit,
 };
 use super::hints;
 use super::input::{Input, ParseResult, list, name, names, semicolon, symbol};
 use super::item::{begins_item, equals, is_rule_head};
 use crate::ast::data::{
     Action, Arithmetic, Behavior, Block, Constraint, Declared, Definition, Expression, Fields, Kind,
-    ModelParameters, NamedValue, Parameters, Part, Safety, SafetyKind, Shape, Statement, StatementKind,
-    Topology, TypeBody, TypeDefinition, Variables,
+    ModelParameters, NamedValue, Parameters, Part, Procedure, Safety, SafetyKind, Shape, Statement,
+    StatementKind, Topology, TypeBody, TypeDefinition, Variables, Variant,
 };
 use crate::ast::{Item, StateSet};
 use crate::codes;
@@ -76,8 +76,12 @@ pub(super) fn declaration(input: Input<'_>) -> ParseResult<'_, Item> {
             (rest, Item::Parameters(ModelParameters { names, span: rest.span_from(start) }))
         }
         "var" => variables.map(Item::Variables).parse(input)?,
-        "const" => definition(start, rest).map(|(rest, constant)| (rest, Item::Constant(constant)))?,
-        "def" => definition(start, rest).map(|(rest, definition)| (rest, Item::Definition(definition)))?,
+        "const" => {
+            let (rest, name) = name("a name").parse(rest)?;
+            definition(start, name, Vec::new(), rest)
+                .map(|(rest, constant)| (rest, Item::Constant(constant)))?
+        }
+        "def" => return definition_or_procedure(start, rest),
         "type" => type_definition.map(Item::Type).parse(input)?,
         _ => safety(SafetyKind::Invariant, start, rest).map(|(rest, safety)| (rest, Item::Safety(safety)))?,
     };
@@ -151,16 +155,30 @@ pub(super) fn single_safety(kind: SafetyKind, input: Input<'_>) -> ParseResult<'
     }
 }
 
-/// Parses the rest of a `const` or `def`, after the keyword at `start`.
-fn definition(start: Span, input: Input<'_>) -> ParseResult<'_, Definition> {
+/// Parses the rest of a `def`, after the keyword at `start`.
+fn definition_or_procedure(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, name) = name("a name").parse(input)?;
-    let has_parameters = input.slice(start) == "def" && input.at(Symbol::LeftParen);
-    let (input, parameters) = if has_parameters { parameter_list(input)? } else { (input, Vec::new()) };
-    if has_parameters && input.at(Symbol::LeftBrace) {
-        let error =
-            input.diagnose(&codes::UNEXPECTED, "there are no procedures, so a `def` has no block", "");
-        return input.fail(error.help(hints::PROCEDURE));
+    let has_parentheses = input.at(Symbol::LeftParen) || input.at(Symbol::LeftBrace);
+    let (input, parameters) = if has_parentheses { parameter_list(input)? } else { (input, Vec::new()) };
+
+    if input.at(Symbol::LeftBrace) {
+        let (input, body) = block(input, 0)?;
+        return Ok((
+            input,
+            Item::Procedure(Procedure { name, parameters, body, span: input.span_from(start) }),
+        ));
     }
+    let (input, definition) = definition(start, name, parameters, input)?;
+    Ok((semicolon(input)?.0, Item::Definition(definition)))
+}
+
+/// Parses `= e`, in the `const` or `def` that begins at `start`.
+fn definition(
+    start: Span,
+    name: Ident,
+    parameters: Vec<Parameters>,
+    input: Input<'_>,
+) -> ParseResult<'_, Definition> {
     let (input, ()) = equals("a name").parse(input)?;
     let (input, body) = expression(input)?;
     Ok((input, Definition { name, parameters, body, span: input.span_from(start) }))
@@ -173,15 +191,45 @@ fn type_definition(start: Input<'_>) -> ParseResult<'_, TypeDefinition> {
         ":" if input.advance().at_word("nat") => (input.advance().advance(), TypeBody::Natural),
         ":" if input.advance().at_word("int") => (input.advance().advance(), TypeBody::Integer),
         ":" => return input.advance().expected("`nat` or `int`, as in `type Term: nat;`"),
-        "=" if begins_record(input.advance()) => record(input.advance())?,
+        "=" if begins_record(input.advance()) => record.map(TypeBody::Record).parse(input.advance())?,
+        "=" if begins_variants(input.advance()) => variants(input.advance())?,
         "=" => type_of(input.advance(), 0).map(|(rest, alias)| (rest, TypeBody::Alias(alias)))?,
         _ => (input, TypeBody::Opaque),
     };
     Ok((input, TypeDefinition { name, body, span: input.span_from(start.peek().span) }))
 }
 
+/// Whether the body of a type begins with a variant, perhaps in the notation of Quint.
+fn begins_variants(input: Input<'_>) -> bool {
+    let has_name = input.kind() == TokenKind::Name && matches!(input.advance().word(), "|" | "{" | "(");
+    has_name || input.at(Symbol::Bar)
+}
+
+/// Parses `request {id: Id} | stop`.
+fn variants(first: Input<'_>) -> ParseResult<'_, TypeBody> {
+    let hinted = |error| hints::add(error, Some(hints::VARIANTS));
+    let (input, variants) = first.list(Symbol::Bar, variant).map_err(hinted)?;
+    if variants.len() < 2 {
+        let error = first.diagnose(&codes::UNEXPECTED, "a type with variants needs at least two", "");
+        return first.fail(error.help("add another after `|`, or remove the name to declare a record"));
+    }
+    Ok((input, TypeBody::Variants(variants)))
+}
+
+fn variant(input: Input<'_>) -> ParseResult<'_, Variant> {
+    let (input, name) = cut(name("the name of a variant")).parse(input)?;
+    if begins_record(input) {
+        let (input, fields) = record(input)?;
+        Ok((input, Variant { name, fields }))
+    } else if input.at(Symbol::LeftParen) || input.at(Symbol::LeftBrace) {
+        input.expected("named fields in braces, `|` or `;`")
+    } else {
+        Ok((input, Variant { name, fields: Vec::new() }))
+    }
+}
+
 /// Parses `{src, dst: Proc, stamp: Stamp?}`. A trailing comma is allowed.
-fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
+fn record(open: Input<'_>) -> ParseResult<'_, Vec<Fields>> {
     let mut input = open.advance();
     let mut groups = Vec::new();
     while !input.at(Symbol::RightBrace) {
@@ -199,7 +247,7 @@ fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
         }
         input = input.advance();
     }
-    Ok((input.close(open.peek().span, Symbol::RightBrace)?.0, TypeBody::Record(groups)))
+    Ok((input.close(open.peek().span, Symbol::RightBrace)?.0, groups))
 }
 
 /// Parses `var …`, without its `;`.
@@ -360,6 +408,7 @@ fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
             let (rest, value) = expression(equals("a name").parse(rest)?.0)?;
             (rest, StatementKind::Let(name, value))
         }
+        "match" if begins_match(input) => return input.fail(no_match(input)),
         "assert" if is_keyword => expression.map(StatementKind::Assert).parse(rest)?,
         _ => assignment(input)?,
     };
@@ -381,10 +430,10 @@ fn assignment(input: Input<'_>) -> ParseResult<'_, StatementKind> {
         input.report(
             input.misspelled(&codes::WRONG_EQUALS, ":=").help("assign with `:=`, and compare with `==`"),
         );
-    } else if matches!(target.kind, Kind::Call(..)) && input.at(Symbol::Semicolon) {
-        let error =
-            Diagnostic::new(&codes::UNEXPECTED, "there are no procedures", target.span, "called here");
-        return input.fail(error.help(hints::PROCEDURE));
+    } else if let Kind::Call(name, arguments) = &target.kind
+        && !input.at(Symbol::Assign)
+    {
+        return Ok((input, StatementKind::Call(name.clone(), arguments.clone())));
     } else if !input.at(Symbol::Assign) {
         return input.expected("`:=`");
     }

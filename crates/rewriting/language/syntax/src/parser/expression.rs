@@ -5,6 +5,7 @@
 
 use nom::Parser;
 use nom::combinator::cut;
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use super::input::{Input, ParseResult, name, names, symbol};
@@ -50,6 +51,7 @@ enum Infix {
     And,
     Or,
     In,
+    Is,
     Binary(Operator),
 }
 
@@ -111,6 +113,7 @@ fn climb(input: Input<'_>, least: Level, depth: usize) -> ParseResult<'_, Expres
                 let (rest, set) = climb(rest, Level::Sum, depth + 1)?;
                 (rest, Kind::In(Box::new([left, set])))
             }
+            Infix::Is => (rest.advance(), Kind::Is(Box::new(left), rest.ident())),
             Infix::Binary(PLUS) if matches!(left.kind, Kind::Count(_)) => {
                 sum(left, input, depth).map(|(rest, total)| (rest, total.kind))?
             }
@@ -217,6 +220,7 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
         "in" if matches!(rest.word(), "{" | "[") || begins_operand(rest) => {
             (Level::Comparison, Infix::In, rest)
         }
+        "is" if rest.kind() == TokenKind::Name && !rest.at_word("in") => (Level::Comparison, Infix::Is, rest),
         "left" if rest.at_word("of") => related(Relation::Side(Side::Left), rest.advance()),
         "right" if rest.at_word("of") => related(Relation::Side(Side::Right), rest.advance()),
         "above" => related(Relation::Above, rest),
@@ -242,8 +246,10 @@ fn check_operator<'a>(input: Input<'a>, left: &Expression, level: Level) -> Pars
     } else if input.at(Symbol::RightArrow) {
         input.report(wrong_connective(input, "=>"));
     }
-    let is_comparison =
-        matches!(left.kind, Kind::In(..) | Kind::Binary(Operator::Compare(_) | Operator::Related(_), _));
+    let is_comparison = matches!(
+        left.kind,
+        Kind::In(..) | Kind::Is(..) | Kind::Binary(Operator::Compare(_) | Operator::Related(_), _)
+    );
     if level == Level::Comparison && is_comparison {
         let diagnostic = input.diagnose(&codes::WRONG_COMPARISON, "comparisons cannot be chained", "");
         return input.fail(diagnostic.help("write `a < b & b < c`"));
@@ -333,6 +339,10 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
             let quantifier = if word == "forall" { Quantifier::Forall } else { Quantifier::Exists };
             return quantified(start, rest, quantifier, depth);
         }
+        "let" if rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::Equal) => {
+            local_definition(rest, depth).map_err(|error| hints::add(error, Some(hints::LET)))?
+        }
+        "match" if begins_match(input) => return input.fail(no_match(input)),
         "if" if begins_operand(rest) || rest.at(Symbol::LeftBrace) => {
             let (rest, condition) = climb(rest, Level::Arrow, depth)?;
             let hinted = |error| hints::add(error, Some(hints::CONDITIONAL));
@@ -345,6 +355,29 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
         _ => return postfixed(input, depth),
     };
     node(rest, start, kind)
+}
+
+/// Parses `x = e: body`, after `let`.
+fn local_definition(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let (rest, value) = climb(input.advance().advance(), Level::Arrow, depth)?;
+    let (rest, _) = symbol(Symbol::Colon, "`:` before the body of `let`").parse(rest)?;
+    let (rest, body) = climb(rest, Level::Arrow, depth)?;
+    Ok((rest, Kind::Let(input.ident(), Box::new([value, body]))))
+}
+
+/// Whether `match` comes next with an operand, as in Quint, and not as a name.
+pub(super) fn begins_match(input: Input<'_>) -> bool {
+    let rest = input.advance();
+    input.at_word("match")
+        && rest.kind() == TokenKind::Name
+        && matches!(rest.advance().word(), "{" | "." | "[" | "(")
+        && infix(rest).is_none()
+        && !matches!(rest.word(), "then" | "else")
+}
+
+/// Returns the diagnostic for `match`.
+pub(super) fn no_match(input: Input<'_>) -> Diagnostic {
+    input.diagnose(&codes::UNEXPECTED, "there is no `match`", "").help(hints::MATCH)
 }
 
 /// Parses the binders and the body of a quantifier that begins at `start`.
@@ -373,7 +406,7 @@ fn begins_binder(mut input: Input<'_>) -> bool {
     for _ in 0..MAX_LOOKAHEAD {
         match input.word() {
             ":" if open == 0 => return true,
-            "," | ";" | ")" | "]" | "}" | "forall" | "exists" if open == 0 => break,
+            "," | ";" | ")" | "]" | "}" | "forall" | "exists" | "let" if open == 0 => break,
             "(" | "[" | "{" => open += 1,
             ")" | "]" | "}" => open -= 1,
             _ => {}
@@ -465,6 +498,11 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         TokenKind::Name if rest.at(Symbol::Plus) && has_several_arguments(rest.advance()) => {
             let (rest, arguments) = bracketed(rest.advance(), Symbol::RightParen, depth)?;
             Ok((rest, Kind::Closure(input.ident(), arguments)))
+        }
+        TokenKind::Name if begins_record(rest) => {
+            let (after, fields) =
+                rest.advance().list(Symbol::Comma, |input| field_value(input, depth + 1))?;
+            Ok((after.close(rest.peek().span, Symbol::RightBrace)?.0, Kind::Variant(input.ident(), fields)))
         }
         TokenKind::Name => Ok((rest, Kind::Name(input.ident()))),
         TokenKind::Keyword(Keyword::Critical) if !begins_item(input) => Ok((rest, Kind::Name(input.ident()))),
@@ -628,6 +666,10 @@ fn simple_type(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
     if input.at(Symbol::LeftBrace) {
         let (rest, values) = cut(names("a value")).parse(input.advance())?;
         return Ok((rest.close(input.peek().span, Symbol::RightBrace)?.0, Type::Enumeration(values)));
+    }
+    if input.kind() == TokenKind::Name && input.is_ahead(1, Symbol::Dot) {
+        let (rest, variant) = cut(name("a variant")).parse(input.advance().advance())?;
+        return Ok((rest, Type::Variant(input.ident(), variant)));
     }
     if input.kind() == TokenKind::Name
         && !matches!(input.advance().word(), ".." | "+" | "-" | "*" | "/" | "%")

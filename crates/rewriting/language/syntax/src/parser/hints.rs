@@ -4,12 +4,13 @@ use super::input::{Input, SyntaxError};
 use crate::codes;
 
 /// The syntax of each construct, after the words with which it starts here or in other languages.
-const CONSTRUCTS: [(&str, &str); 16] = [
+const CONSTRUCTS: [(&str, &str); 17] = [
     ("procedure macro", PROCEDURE),
     (
         "param parameter assume",
         "declare parameters as `param T;`, and bound them as in `assume #Node > 3 * T;`",
     ),
+    ("variant union datatype", VARIANTS),
     ("record struct", "declare a record as `type Message = {src, dst: Node, kind: Kind};`"),
     (
         "var variable variables bool boolean bit byte short int array",
@@ -66,7 +67,8 @@ const STATEMENTS: [(&str, &str); 7] = [
     ("undefine clear", "assign `none` or a fixed value, as in `owner := none;`"),
 ];
 
-const ASSIGNMENT: &str = "a block contains assignments such as `n := n + 1;`, and `let`, `if` and `for`";
+const ASSIGNMENT: &str =
+    "a block contains assignments such as `n := n + 1;`, calls, and `let`, `if` and `for`";
 
 const TRANSITION: &str = "a transition is written `a -> b;`, or with a guard and assignments: \
     `a -> b with j: Proc when n < 3 { n := n + 1; }`";
@@ -83,9 +85,19 @@ pub(super) const CONDITIONAL: &str = "a conditional expression is written `if c 
 /// The form of a sum.
 pub(super) const SUM: &str = "a sum is written `sum(a in Account: a.balance)`";
 
-/// The alternatives to a procedure.
-pub(super) const PROCEDURE: &str = "instead of a procedure, repeat the statements, or merge the steps into one action with \
-    an `if`; `def waits(p: Proc) = …;` names an expression";
+/// The syntax of procedures.
+const PROCEDURE: &str = "a procedure is a top-level item such as `def wake(p: Proc) { p.asleep := false; }`";
+
+/// The syntax of a type with variants.
+pub(super) const VARIANTS: &str =
+    "declare variants as `type Msg = request {id: Id} | reply {id: Id, ok: bool} | stop;`";
+
+/// The syntax of `let` in an expression.
+pub(super) const LET: &str = "in an expression, write `let x = e: body`";
+
+/// The alternatives to `match`.
+pub(super) const MATCH: &str = "test the variant with `is`, as in `if m is reply { … }`, or write one action for each \
+    variant, as in `action on_reply(m: Msg.reply)`";
 
 /// Returns the feature that `word(j in T: …)` would need, and the alternative.
 pub(super) fn aggregate(word: &str) -> (&'static str, &'static str) {
@@ -137,6 +149,7 @@ fn operator(at: Input<'_>) -> Option<&'static str> {
         ["CHOOSE" | "choose", ..] => {
             "there is no `CHOOSE`; let the step have a parameter, and constrain it in the guard"
         }
+        ["LET", ..] => LET,
         [_, "implies", _] => "write `=>` for implication",
         [_, "mod", _] => "write `%` for the remainder",
         [_, "notin", _] | [_, "not", "in"] => "write `!(x in {a, b})`",

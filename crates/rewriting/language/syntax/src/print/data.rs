@@ -10,7 +10,7 @@ use paramcheck_text::reading::Ident;
 use super::pieces;
 use crate::ast::data::{
     Action, Behavior, Binder, Block, Definition, Expression, Fields, Kind, NamedValue, Operator, Parameters,
-    Safety, Statement, StatementKind, Type, TypeBody, TypeDefinition, Variables,
+    Procedure, Safety, Statement, StatementKind, Type, TypeBody, TypeDefinition, Variables, Variant,
 };
 use crate::ast::live::ResponseDefinition;
 
@@ -91,6 +91,7 @@ impl<'a> Printer<'a> {
     fn domain(&mut self, domain: &Type, tail: usize) -> Doc {
         Doc::group(match domain {
             Type::Named(name) => vec![text(&name.text)],
+            Type::Variant(name, variant) => vec![text(format!("{}.{}", name.text, variant.text))],
             Type::Set(element) => vec![text("set of "), self.domain(element, tail)],
             Type::Sequence(element) => vec![text("seq of "), self.domain(element, tail)],
             Type::Optional(content) => vec![self.domain(content, tail + 1), text("?")],
@@ -137,6 +138,16 @@ impl<'a> Printer<'a> {
         self.operand(&format!("{}: ", field.name.text), &field.value, tail)
     }
 
+    fn record(&mut self, fields: &[NamedValue], tail: usize) -> Doc {
+        let inside = self.list(fields, tail + 1, |field| field.name.span.start, Self::field_value);
+        Doc::group_with_margin(vec![text("{"), inside, text("}")], tail)
+    }
+
+    /// Lays out `let name = value:`.
+    fn local_definition(&mut self, name: &Ident, value: &Expression) -> Doc {
+        Doc::group(vec![self.operand(&format!("let {} = ", name.text), value, 1), text(":")])
+    }
+
     fn fields(&mut self, fields: &Fields, tail: usize) -> Doc {
         self.typed(&fields.names, ": ", &fields.domain, tail)
     }
@@ -173,9 +184,14 @@ impl<'a> Printer<'a> {
             Kind::Size(set) => vec![text("#"), self.expression(set, tail)],
             Kind::Set(members) => vec![self.bracketed("{".to_owned(), members, "}", tail)],
             Kind::Sequence(elements) => vec![self.bracketed("[".to_owned(), elements, "]", tail)],
-            Kind::Record(fields) => {
-                let inside = self.list(fields, tail + 1, |field| field.name.span.start, Self::field_value);
-                vec![text("{"), inside, text("}")]
+            Kind::Record(fields) => vec![self.record(fields, tail)],
+            Kind::Variant(name, fields) => vec![text(&name.text), Doc::Blank, self.record(fields, tail)],
+            Kind::Is(value, variant) => {
+                let test = format!(" is {}", variant.text);
+                vec![self.expression(value, tail + test.len()), text(test)]
+            }
+            Kind::Let(name, parts) => {
+                vec![self.local_definition(name, &parts[0]), self.body(&parts[1], tail)]
             }
 
             Kind::Aggregate(function, binder, body) => {
@@ -338,16 +354,39 @@ impl<'a> Printer<'a> {
     pub(super) fn type_definition(&mut self, definition: &TypeDefinition) -> Doc {
         let body = match &definition.body {
             TypeBody::Opaque => Vec::new(),
-            TypeBody::Record(groups) => {
-                let inside = self.list(groups, "};".len(), |fields| fields.names[0].span.start, Self::fields);
-                vec![text(" = {"), inside, text("}")]
-            }
+            TypeBody::Record(groups) => vec![text(" = "), self.record_type(groups)],
+            TypeBody::Variants(variants) => self.variants(variants),
             TypeBody::Natural => vec![text(": nat")],
             TypeBody::Integer => vec![text(": int")],
             TypeBody::Ordered => vec![text(" ordered")],
             TypeBody::Alias(domain) => vec![text(" = "), self.domain(domain, 1)],
         };
         Doc::group(vec![text(format!("type {}", definition.name.text)), Doc::Indented(body), text(";")])
+    }
+
+    fn record_type(&mut self, groups: &[Fields]) -> Doc {
+        let inside = self.list(groups, "};".len(), |fields| fields.names[0].span.start, Self::fields);
+        Doc::group(vec![text("{"), inside, text("}")])
+    }
+
+    /// Lays out `= a {…} | b`. If it needs several lines, each variant has its own.
+    fn variants(&mut self, variants: &[Variant]) -> Vec<Doc> {
+        let mut parts = Vec::new();
+        for Variant { name, fields } in variants {
+            let sign = if parts.is_empty() { "=" } else { "|" };
+            parts.extend([self.line(name.span.start), text(format!("{sign} {}", name.text))]);
+            if !fields.is_empty() {
+                parts.extend([Doc::Blank, indented(self.record_type(fields))]);
+            }
+        }
+        parts
+    }
+
+    /// Lays out a `def` with a block.
+    pub(super) fn procedure(&mut self, procedure: &Procedure) -> Doc {
+        let parameters = self.parameters(&procedure.parameters, ") {".len());
+        let head = vec![text(format!("def {}(", procedure.name.text)), parameters, text(")")];
+        Doc::group(self.block(head, &procedure.body))
     }
 
     /// Lays out a `var` declaration.
@@ -437,6 +476,10 @@ impl<'a> Printer<'a> {
             }
             StatementKind::Assert(condition) => self.constraint("assert ", condition),
             StatementKind::Let(name, value) => self.defined(text(format!("let {} =", name.text)), value),
+            StatementKind::Call(name, arguments) => {
+                let call = self.bracketed(format!("{}(", name.text), arguments, ")", 1);
+                Doc::group(vec![indented(call), text(";")])
+            }
             StatementKind::For(binder, block) => {
                 let head = vec![self.binder("for", binder, 0)];
                 Doc::group(self.block(head, block))
@@ -462,7 +505,7 @@ impl<'a> Printer<'a> {
 fn is_compound(operand: &Expression) -> bool {
     match &operand.kind {
         Kind::Parenthesized(inner) | Kind::Not(inner) => is_compound(inner),
-        Kind::And(_) | Kind::Or(_) | Kind::If(_) | Kind::Quantified(..) => true,
+        Kind::And(_) | Kind::Or(_) | Kind::If(_) | Kind::Quantified(..) | Kind::Let(..) => true,
         Kind::Binary(operator, _) => matches!(operator, Operator::Implies | Operator::Iff),
         _ => false,
     }
@@ -472,6 +515,7 @@ fn is_compound(operand: &Expression) -> bool {
 fn unbreakable_width(domain: &Type) -> usize {
     match domain {
         Type::Named(name) => name.text.len(),
+        Type::Variant(name, variant) => name.text.len() + ".".len() + variant.text.len(),
         Type::Optional(content) => unbreakable_width(content) + "?".len(),
         Type::Range(_) | Type::Members(_) | Type::Below(..) => RANGE_WIDTH,
         Type::Set(element) | Type::Sequence(element) => "set of ".len() + unbreakable_width(element),

@@ -229,7 +229,7 @@ impl<'a> Vocabulary<'a> {
         let protocol = self.protocol;
         let mut inner = outer.clone();
         let position = inner.bind(protocol.variables[length].ty.clone());
-        for &cell in cells.iter().filter(|cell| protocol.enclosing_flag(**cell).is_none()) {
+        for &cell in cells.iter().filter(|cell| protocol.enclosing_value(**cell).is_none()) {
             let mut field = build::read(protocol, cell, [address, std::slice::from_ref(&position)].concat());
             field.ty.is_optional &=
                 !protocol.value_sorts.lemmas.iter().any(|lemma| lemma.mentions(|read| read == cell));
@@ -252,7 +252,7 @@ impl<'a> Vocabulary<'a> {
         for variable in protocol.variables.indices() {
             let is_record_set = protocol.member_fields(variable).is_some_and(|fields| fields.len() > 1);
             if !protocol.is_auxiliary(variable)
-                && protocol.enclosing_flag(variable).is_none()
+                && protocol.enclosing_value(variable).is_none()
                 && !is_record_set
             {
                 values.extend(reads(protocol, variable, &binder.operands, caps));

@@ -9,6 +9,7 @@ use paramcheck_rewriting_certificate::data::ranking::{Argument, EventualClaim, M
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::Step;
+use paramcheck_rewriting_protocol::temporal::Division;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::monitor::Monitor;
@@ -76,6 +77,8 @@ pub struct Helpful {
     pub action: ActionId,
     /// The choices for its first component parameters.
     pub components: Vec<Vec<i64>>,
+    /// The parameters to which these choices refer.
+    pub division: Division,
 }
 
 /// Confirms that the first state of `samples` is a counterexample to an obligation of `argument`: of the lemma at some
@@ -259,8 +262,11 @@ impl Search<'_> {
         for fair in
             monitor.actions.iter().filter(|fair| monitor.strength(fair, self.granted) > Strength::Unfair)
         {
-            helpful
-                .extend(fair.members.iter().map(|&action| Helpful { action, components: vec![Vec::new()] }));
+            helpful.extend(fair.members.iter().map(|&action| Helpful {
+                action,
+                components: vec![Vec::new()],
+                division: fair.division,
+            }));
         }
         Some(self.example(Role::Blocks(helpful), *self.points.iter().min()?))
     }
@@ -276,8 +282,10 @@ impl Search<'_> {
             let EventualClaim::Disabled { action, set, .. } = lemma else {
                 unreachable!("a helpful lemma is about an action")
             };
-            for &action in &self.waits.monitor.actions[*action].members {
-                helpful.push(Helpful { action, components: self.waits.tuples_in(&set.table, point) });
+            let fair = &self.waits.monitor.actions[*action];
+            for &action in &fair.members {
+                let components = self.waits.tuples_in(&set.table, point);
+                helpful.push(Helpful { action, components, division: fair.division });
             }
         }
         Some(self.example(Role::Blocks(helpful), point))

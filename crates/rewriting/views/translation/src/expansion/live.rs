@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_protocol::temporal::Division;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_rules::live::fairness::{Declared, Grouping, Subject};
@@ -230,8 +231,11 @@ impl LiveExpansion {
         let ports = granted.named.iter().filter(|(subject, _)| matches!(subject, Subject::Port(..)));
 
         let strength = |origin: &Origin| {
+            // Fairness to each value of a parameter does not imply fairness to the whole action.
+            let is_whole = origin.is_whole
+                && origin.actions.iter().all(|id| Division::of(granted, *id) == Division::Components);
             let each = origin.actions.iter().map(|&id| granted.of([Subject::Action(id.index())]));
-            each.chain((!origin.is_whole).then_some(Strength::Progress)).fold(Strength::Strong, Strength::min)
+            each.chain((!is_whole).then_some(Strength::Progress)).fold(Strength::Strong, Strength::min)
         };
         let actions = self.origins.iter().enumerate().map(|(number, origin)| {
             (Subject::Action(number), Declared { strength: strength(origin), grouping: Grouping::Unchanged })

@@ -12,6 +12,8 @@ use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::live::Liveness;
 use paramcheck_rewriting_unfolding::structure::Signature;
 
+use paramcheck_rewriting_protocol::temporal::Division;
+
 use super::{Condition, FairAction, Inexpressible, Monitor, Rewriter, Wait, waits};
 
 /// A liveness property that a proof may assume.
@@ -63,7 +65,12 @@ impl Monitor {
                     .ok_or("it has an operand that no guard may have")
             });
             let lemma = LivenessLemma { name: name.to_owned(), is_left, is_open: is_open? };
-            self.actions.push(FairAction { members: Vec::new(), enabled: enabled?, lemma: Some(lemma) });
+            self.actions.push(FairAction {
+                members: Vec::new(),
+                division: Division::Components,
+                enabled: enabled?,
+                lemma: Some(lemma),
+            });
         }
         Ok(())
     }

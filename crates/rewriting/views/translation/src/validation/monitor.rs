@@ -14,7 +14,7 @@ use super::sample::{Sample, Samples, Source};
 use super::{Compared, Monitored};
 use crate::monitor::{Condition, FairAction, Monitor, Rewriter, StepKind, Time};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
-use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
+use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::build::values;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
@@ -249,10 +249,8 @@ impl Comparison<'_> {
             }
             let (inside, outside): (Vec<_>, Vec<_>) =
                 sample.successors().map(|(step, _)| step).partition(|step| {
-                    let arguments =
-                        step.label(instance).actors(instance).into_iter().map(reference).collect_vec();
                     step.origin.action().is_some_and(|id| action.members.contains(&id))
-                        && arguments.starts_with(components)
+                        && step.dividing(instance.protocol, action.division).starts_with(components)
                 });
             // The bound may cut all these steps.
             if inside.is_empty() && self.samples.interpreter.is_open(&sample.state)? {

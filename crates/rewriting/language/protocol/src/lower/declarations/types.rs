@@ -1,6 +1,9 @@
 //! Resolves written types, and checks that they suit their uses.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::codes::errors;
 use paramcheck_rewriting_syntax::ast::data::{self, Fields};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -11,9 +14,11 @@ use super::{defined_twice, symbol};
 use crate::codes;
 use crate::lower::did_you_mean;
 use crate::lower::values::expression::{Lowering, too_large};
-use crate::model::names::Names;
-use crate::model::notation::DataType;
+use crate::lower::values::variants::possible_variant;
+use crate::model::names::{Global, Names};
+use crate::model::notation::{DataType, field_named};
 use crate::model::value_sorts::{INT, NAT};
+use crate::model::variants::{Variant, VariantType, Variants};
 use crate::model::{Domain, FLAG, Protocol, Type};
 
 /// The maximum number of values that one variable stores, counting each index of a component type as one value.
@@ -24,6 +29,9 @@ const MAX_DIMENSIONS: usize = 16;
 
 /// The maximum number of fields of a record, including nested ones.
 pub(crate) const MAX_FIELDS: usize = 64;
+
+/// The maximum number of variants of a type.
+const MAX_VARIANTS: usize = 64;
 
 const ONE_ENTRY: &str = "use one message or one step for each entry, with its position as a field";
 
@@ -57,6 +65,15 @@ pub(crate) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
                     "",
                 )
                 .help(help))
+            }
+        },
+
+        data::Type::Variant(name, variant) => match resolve(protocol, &data::Type::Named(name.clone()))? {
+            DataType::Variant(ty) => Ok(ty.restricted(possible_variant(protocol, &ty, variant)?).into()),
+            _ => {
+                let message = format!("the type `{}` has no variants", name.text);
+                let error = Diagnostic::new(&codes::WRONG_TYPE, message, written.span(), "");
+                Err(error.help(format!("remove `.{}`", variant.text)))
             }
         },
 
@@ -138,7 +155,7 @@ fn optional(protocol: &Protocol, ty: DataType, span: Span) -> Lowering<DataType>
         {
             "a state or a value of another enumeration is called `none`; rename that"
         }
-        DataType::Scalar(_) | DataType::Record(_) | DataType::Optional(_) => {
+        DataType::Scalar(_) | DataType::Record(_) | DataType::Optional(_) | DataType::Variant(_) => {
             return Ok(DataType::Optional(Box::new(ty.content().clone())));
         }
         DataType::Sequence(_) => "remove the `?`, and use the empty sequence `[]`",
@@ -150,14 +167,77 @@ fn optional(protocol: &Protocol, ty: DataType, span: Span) -> Lowering<DataType>
 
 /// Resolves the record type whose name is at `span`.
 pub(crate) fn resolve_record(protocol: &Protocol, groups: &[Fields], span: Span) -> Lowering<DataType> {
+    check_size(DataType::Record(resolve_fields(protocol, groups)?), span)
+}
+
+fn resolve_fields(protocol: &Protocol, groups: &[Fields]) -> Lowering<Vec<(String, DataType)>> {
     check_fields(&groups.iter().flat_map(|fields| &fields.names).collect_vec())?;
     let mut record = Vec::new();
     for fields in groups {
         let ty = resolve(protocol, &fields.domain)?;
         record.extend(fields.names.iter().map(|name| (name.text.clone(), ty.clone())));
     }
-    let record = DataType::Record(record);
-    if record.size() > MAX_FIELDS + 1 { Err(too_many_fields(span)) } else { Ok(record) }
+    Ok(record)
+}
+
+fn check_size(ty: DataType, span: Span) -> Lowering<DataType> {
+    if ty.size() > MAX_FIELDS + 1 { Err(too_many_fields(span)) } else { Ok(ty) }
+}
+
+/// Resolves the type `name`, whose variants have been declared as global names.
+pub(crate) fn resolve_variants(
+    protocol: &Protocol,
+    name: &Ident,
+    written: &[data::Variant],
+) -> Lowering<DataType> {
+    if let Some(excess) = written.get(MAX_VARIANTS) {
+        return Err(too_large(format!("the type has more than {MAX_VARIANTS} variants"), excess.name.span));
+    }
+
+    let mut all: Vec<Variant> = Vec::new();
+    for variant in written {
+        let fields = resolve_fields(protocol, &variant.fields)?;
+        let names = variant.fields.iter().flat_map(|group| &group.names);
+        for (field, (_, ty)) in names.zip_eq(&fields) {
+            check_variant_field(protocol, field, ty, &all)?;
+        }
+
+        let (Global::Variant(symbol, _), _) = &protocol.names.globals[&variant.name.text] else {
+            unreachable!("each name has been declared once")
+        };
+        all.push(Variant { name: variant.name.text.clone(), tag: symbol.index() as i64, fields });
+    }
+
+    let declared = Arc::new(Variants { name: name.text.clone(), all });
+    check_size(VariantType::whole(declared).into(), name.span)
+}
+
+/// Checks that a field of a variant can have the type `ty`, given the `earlier` variants.
+fn check_variant_field(
+    protocol: &Protocol,
+    field: &Ident,
+    ty: &DataType,
+    earlier: &[Variant],
+) -> Lowering<()> {
+    let is_plain = |(_, leaf): &(_, &DataType)| matches!(leaf, DataType::Scalar(ty) if !ty.is_optional);
+    if !ty.leaves().iter().all(is_plain) || ty.has_flag() || !ty.variants().is_empty() {
+        let message = format!("a field of a variant cannot have the type `{}`", protocol.data_type_name(ty));
+        let help = "a field holds single values; for `none` or an inner variant, add variants to this type, and for a set \
+            or a sequence, use one message for each element";
+        return Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, field.span, "").help(help));
+    }
+
+    for variant in earlier {
+        if let Some(first) = field_named(&variant.fields, &field.text)
+            && first != ty
+        {
+            let first = protocol.data_type_name(first);
+            let message = format!("the field `{}` has the type `{first}` in `{}`", field.text, variant.name);
+            let error = Diagnostic::new(&codes::WRONG_TYPE, message, field.span, "another type here");
+            return Err(error.help("fields of one name have one type; rename one of them"));
+        }
+    }
+    Ok(())
 }
 
 pub(crate) fn too_many_fields(span: Span) -> Diagnostic {
@@ -178,6 +258,17 @@ pub(crate) fn check_fields(names: &[&Ident]) -> Lowering<()> {
 /// Checks that local names can take all values of `ty`, over which `what` ranges: no leaf is a collection or can be `none`.
 pub(crate) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, span: Span) -> Lowering<()> {
     let leaves = ty.leaves();
+    if !matches!(ty, DataType::Variant(_))
+        && let Some(&(position, variant)) = ty.variants().first()
+    {
+        let message =
+            format!("{what} cannot range over values that contain `{}`", protocol.data_type_name(variant));
+        let help =
+            "use the variants themselves: give each of them the other fields, and treat `none` separately";
+        let label = field_label(&leaves[position].0);
+        return Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, label).help(help));
+    }
+
     for (position, optional) in ty.optionals() {
         if optional.scalars().iter().any(|field| protocol.has_own_none(field)) {
             return Err(optional_range(protocol, optional, &leaves[position].0, what, span));
@@ -240,8 +331,12 @@ pub(crate) fn resolve_index(protocol: &Protocol, written: &data::Type) -> Loweri
     let ty = resolve(protocol, written)?;
     check_finite(protocol, &ty, "an index", written.span())?;
     let DataType::Scalar(ty) = ty else {
-        let error =
-            Diagnostic::new(&codes::NO_SUCH_OPERATION, "an index cannot be a record", written.span(), "");
+        let error = Diagnostic::new(
+            &codes::NO_SUCH_OPERATION,
+            "an index cannot be a record or a variant",
+            written.span(),
+            "",
+        );
         return Err(error.help("use one index for each field, or a `set of` records"));
     };
     Ok(ty)

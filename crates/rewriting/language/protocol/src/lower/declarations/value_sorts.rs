@@ -361,7 +361,7 @@ fn index_names(model: &Model) -> FxHashSet<&str> {
 
     let mut names = FxHashSet::default();
     while let Some(ty) = pending.pop() {
-        if let data::Type::Named(name) = innermost(ty)
+        if let data::Type::Named(name) | data::Type::Variant(name, _) = innermost(ty)
             && names.insert(name.text.as_str())
             && let Some(body) = bodies.get(name.text.as_str())
         {

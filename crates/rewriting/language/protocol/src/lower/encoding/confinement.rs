@@ -104,6 +104,16 @@ impl Protocol {
                 return false;
             }
         }
+        self.is_exact_set(ideal, count)
+    }
+
+    /// Like [`Protocol::is_finite_set`], but the values may be infinitely many.
+    pub fn is_exact_set(&self, ideal: &Expr, count: usize) -> bool {
+        let mut body = ideal;
+        for _ in 0..count {
+            let ExprKind::Quantified(Quantifier::Exists, _, inner) = &body.kind else { return false };
+            body = inner;
+        }
         check(self, body, None).is_ok()
     }
 }

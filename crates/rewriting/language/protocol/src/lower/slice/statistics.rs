@@ -47,7 +47,7 @@ pub(super) fn candidates(protocol: &Protocol) -> Vec<Candidate<'_>> {
 
     for body in protocol.value_sorts.ideal.iter().flat_map(|bodies| bodies.iter()) {
         for outermost in body.block.chunks(1) {
-            let is_removable = !has_failing_test(protocol, outermost);
+            let is_removable = failing_tests(protocol, outermost) == 0;
             Statement::visit(outermost, &mut |statement| {
                 let Statement::Assign { place, value } = statement else { return };
                 if !is_removable || value.as_ref().is_none_or(|value| !is_safe(protocol, place, value)) {
@@ -61,18 +61,19 @@ pub(super) fn candidates(protocol: &Protocol) -> Vec<Candidate<'_>> {
     found.into_values().collect()
 }
 
-/// Whether a block may fail outside its assignments. That matters because an `if` or a loop is removed with its last
-/// assignment, and because lowering wraps some assignments in a test.
-fn has_failing_test(protocol: &Protocol, block: &[Statement]) -> bool {
-    let mut may_fail = false;
+/// Returns the number of statements other than assignments that may fail. They matter because an `if` or a loop is
+/// removed with its last assignment, and because lowering wraps some assignments in a test.
+fn failing_tests(protocol: &Protocol, block: &[Statement]) -> usize {
+    let mut count = 0;
     Statement::visit(block, &mut |statement| {
-        may_fail |= match statement {
+        let may_fail = match statement {
             Statement::If(operand, ..) | Statement::Let(_, operand) => may_fault(protocol, operand, &[]),
             Statement::Fail(..) => true,
             Statement::Assign { .. } | Statement::For(..) => false,
         };
+        count += usize::from(may_fail);
     });
-    may_fail
+    count
 }
 
 /// Whether an ideal assignment has no runtime error in any state.
@@ -103,6 +104,10 @@ pub(super) fn retain_with_same_tests(
     for (before, after) in ideal_blocks(whole).into_iter().zip_eq(ideal_blocks(&pruned)) {
         let is_comparable = has_same_ids || !stale::has_tests(before);
         if is_comparable && stale::have_same_tests(before, after) {
+            // A removed `if` may fail for a variant in whose case it has no assignment.
+            if failing_tests(whole, before) != failing_tests(&pruned, after) {
+                return candidates.clear();
+            }
             continue;
         }
         Statement::visit(before, &mut |statement| {
@@ -163,6 +168,9 @@ fn without_assignments(model: &Model, candidates: &[Candidate<'_>]) -> Model {
     for item in &mut model.items {
         match item {
             Item::Action(action) => removed.prune_step(&mut action.behavior),
+            Item::Procedure(procedure) => {
+                removed.prune_block(&mut procedure.body);
+            }
             Item::Component(component) => {
                 for part in &mut component.items {
                     if let ComponentItem::Transition(transition) = part {
@@ -200,7 +208,7 @@ impl Removed {
     fn prune_statement(&self, statement: &mut StatementKind) -> bool {
         match statement {
             StatementKind::Assign(_) | StatementKind::Update(..) => false,
-            StatementKind::Assert(_) | StatementKind::Let(..) => true,
+            StatementKind::Assert(_) | StatementKind::Let(..) | StatementKind::Call(..) => true,
             StatementKind::For(_, body) => self.prune_block(body),
             StatementKind::If(branches, otherwise) => {
                 let mut remains = false;

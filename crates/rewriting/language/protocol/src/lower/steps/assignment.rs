@@ -11,6 +11,7 @@ use crate::lower::values::expression::{Context, Lowering, Origin, Scope};
 use crate::lower::values::optional::{not_optional, untested, unused};
 use crate::lower::values::places::Target;
 use crate::lower::values::value::{Value, compatible_field, field_values};
+use crate::lower::values::variants::{Variant, check_choice};
 use crate::model::notation::DataType;
 use crate::model::{CHOICE, Expr, Place, Statement, Type, build};
 
@@ -30,12 +31,13 @@ impl<'a> Scope<'a> {
     /// Lowers `target := written`. A record is assigned field by field, so each field can be `any`.
     pub(crate) fn assign(&mut self, target: &Target<'a>, written: &Expression) -> Lowering<Vec<Statement>> {
         if written.is_word("any") {
+            check_choice(target.ty, written.span)?;
             return self.assign_any(target, written.span);
         }
 
         let content = target.content();
-        let (Some(fields), Kind::Record(values)) =
-            (content.as_ref().unwrap_or(target).fields(), &written.kind)
+        let (Some(fields), Kind::Record(values), DataType::Record(_)) =
+            (content.as_ref().unwrap_or(target).fields(), &written.kind, target.ty.content())
         else {
             let value = self.typed(written, target.ty)?;
             return self.store_value(target, value);
@@ -116,7 +118,8 @@ impl<'a> Scope<'a> {
                 let content = self.required(*optional, span)?;
                 self.store_value(target, content)
             }
-            (Value::Scalar(none), DataType::Record(_)) => {
+            (Value::Variant(variant), _) => self.store_variant(target, &variant),
+            (Value::Scalar(none), DataType::Record(_) | DataType::Variant(_)) => {
                 Err(not_optional(self.protocol, target.ty, none.span))
             }
             (Value::Scalar(reference), DataType::Scalar(ty)) if self.is_none_if_unused(&place, ty) => {
@@ -124,6 +127,29 @@ impl<'a> Scope<'a> {
             }
             (value, _) => self.store(place, value),
         }
+    }
+
+    /// Assigns the tag and the fields of a variant. The fields that it lacks get their unused values.
+    fn store_variant(&mut self, target: &Target<'a>, value: &Variant) -> Lowering<Vec<Statement>> {
+        let span = value.tag.span;
+        self.check_variants(target.ty, &value.ty().into(), span)?;
+
+        let mut statements = self.store(target.first.clone(), value.tag.clone().into())?;
+        for (name, field) in target.fields().into_iter().flatten() {
+            if !value.cases().any(|variant| variant.has(&name)) {
+                statements.extend(self.clear(&field)?);
+                continue;
+            }
+
+            let filling = self.store_value(&field, compatible_field(&value.fields, &name).clone())?;
+            if value.cases().all(|variant| variant.has(&name)) {
+                statements.extend(filling);
+            } else {
+                let has_field = self.is_among(value, &|variant| variant.has(&name), span)?;
+                statements.push(Statement::If(has_field, filling, self.clear(&field)?));
+            }
+        }
+        Ok(statements)
     }
 
     fn store_optional(
@@ -153,10 +179,10 @@ impl<'a> Scope<'a> {
         Ok(statements)
     }
 
-    /// Assigns `none` to an optional variable.
-    fn clear(&mut self, optional: &Target<'a>) -> Lowering<Vec<Statement>> {
+    /// Assigns `none` to an optional variable, or the unused value to a field of a variant.
+    fn clear(&mut self, target: &Target<'a>) -> Lowering<Vec<Statement>> {
         let mut statements = Vec::new();
-        for Target { first: place, ty, .. } in optional.leaves() {
+        for Target { first: place, ty, .. } in target.leaves() {
             let value = unused(self.protocol, ty, place.span);
             statements.extend(self.store(place, value)?);
         }

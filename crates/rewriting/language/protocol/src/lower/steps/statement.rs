@@ -48,10 +48,14 @@ impl<'a> Scope<'a> {
             StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
             StatementKind::Assert(condition) => self.assertion(condition, statement.span),
             StatementKind::Let(name, value) => self.let_statement(name, value),
+            StatementKind::Call(name, arguments) => self.call_statement(name, arguments, statement.span),
             StatementKind::If(branches, otherwise) => {
                 self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
             }
-            StatementKind::For(binder, body) => self.for_statement(binder, body),
+            StatementKind::For(binder, body) => {
+                let cases = self.by_cases(body.span, |scope| scope.for_statement(binder, body))?;
+                Ok(cases.concat())
+            }
         }
     }
 
@@ -60,18 +64,29 @@ impl<'a> Scope<'a> {
         Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span, "the condition is false")])])
     }
 
-    /// Binds each scalar leaf of a value. A set, or a value with a flag, is evaluated where it is used, which reads the
-    /// same state.
     fn let_statement(&mut self, name: &Ident, written: &Expression) -> Lowering<Vec<Statement>> {
         let value = self.operand(written)?;
+        let mut statements = Vec::new();
+        let value = self.evaluated(name, value, written.span, &mut statements)?;
+        self.bind_value(name, value, Origin::Let)?;
+        Ok(statements)
+    }
+
+    /// Adds the `statements` that evaluate the value at `span`, and returns what `name` then stands for. Each scalar leaf
+    /// gets a local name. A set, a variant or a value with a flag is evaluated where it is used, which reads the same state.
+    pub(crate) fn evaluated(
+        &mut self,
+        name: &Ident,
+        value: Value,
+        span: Span,
+        statements: &mut Vec<Statement>,
+    ) -> Lowering<Value> {
         let ty = value.ty();
-        if ty.has_flag() {
-            let statements = self.evaluate(&value, written.span)?;
-            self.bind_value(name, value, Origin::Let)?;
-            return Ok(statements);
+        if ty.has_flag() || !ty.variants().is_empty() {
+            statements.extend(self.evaluate(&value, span)?);
+            return Ok(value);
         }
 
-        let mut statements = Vec::new();
         let mut leaves = Vec::new();
         for (leaf, (path, _)) in value.leaves(&ty).into_iter().zip(ty.leaves()) {
             match leaf {
@@ -84,7 +99,7 @@ impl<'a> Scope<'a> {
                     statements.push(Statement::Let(local, *expression));
                 }
                 Value::Sequence(sequence) => {
-                    let length = self.length(&sequence.form, written.span)?;
+                    let length = self.length(&sequence.form, span)?;
                     statements.push(Statement::Let(
                         self.fresh(format!("#{}{path}", name.text), length.ty.clone()),
                         length,
@@ -94,18 +109,19 @@ impl<'a> Scope<'a> {
                 set => leaves.push(set),
             }
         }
-
-        self.bind_value(name, Value::assembled(&ty, leaves), Origin::Let)?;
-        Ok(statements)
+        Ok(Value::assembled(&ty, leaves))
     }
 
     fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
-        let first_let = self.bindings.iter().find(|binding| binding.origin == Origin::Let);
+        let first_let = self.visible().iter().find(|binding| binding.origin == Origin::Let);
         let start = first_let.map_or(binder.domain.span(), |binding| binding.name.span).start;
         let preamble = Span::new(start, binder.domain.span().end);
 
         let bound = self.binder(binder, "a loop", Names::Members)?;
+        if self.case.has_others() {
+            return Err(loop_over_variants(binder.domain.span()));
+        }
         let mut body = self.block(body)?;
         self.bindings.truncate(count);
 
@@ -196,13 +212,13 @@ impl<'a> Scope<'a> {
 
     /// Records an assignment whose paths have all been lowered, so that later ones have a later [time](Place::time).
     pub(crate) fn count_assignment(&mut self, target: &Place) -> Lowering<()> {
-        if self.assigned.len() == MAX_ASSIGNMENTS {
+        if self.assigned.len() >= MAX_ASSIGNMENTS {
             return Err(too_large(
                 format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
                 target.span,
             ));
         }
-        self.assigned.push(target.variable);
+        self.assigned.extend(self.protocol.set_parts(target.variable));
         Ok(())
     }
 
@@ -331,6 +347,14 @@ fn meet_in_one_round(round: LocalId, left: &[Option<LocalId>], right: &[Option<L
     };
     let others = matched(right, left);
     matched(left, right).iter().any(|name| *name <= round && others.contains(name))
+}
+
+/// Returns the diagnostic for a loop over several variants. One loop for each would see the assignments of the others.
+fn loop_over_variants(span: Span) -> Diagnostic {
+    let help = "write one loop for each variant, as in `for m in net.reply { … }`, or change the whole set, as in \
+        `net -= {m in net: …};`";
+    Diagnostic::new(&codes::NO_SUCH_OPERATION, "a loop cannot range over several variants", span, "")
+        .help(help)
 }
 
 fn shared_by_rounds(local: &Local, span: Span) -> Diagnostic {

@@ -21,6 +21,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use std::cell::RefCell;
 
+use super::each;
 use crate::codes::{HIDDEN_NAME, MISPLACED};
 use crate::lower::declarations::types::unbounded_range;
 use crate::lower::values::binders::Names;
@@ -38,6 +39,14 @@ pub(crate) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diag
     let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
     let declarations = Declarations::new(model, resolve, report);
     report.extend(unresolved.into_iter().chain(declarations.check(&protocol.architecture)));
+
+    for id in protocol.actions.indices() {
+        if let Some(item) = declarations.entry(Subject::Action(id.index()))
+            && item.each.is_some()
+        {
+            report.extend(each::check(protocol, id, item.span()).err());
+        }
+    }
     declarations.fairness
 }
 
@@ -76,9 +85,10 @@ fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
                 Selector::Port(_, port) => {
                     // An action may have the name of a port.
                     let ports = system.types.indices().filter_map(|owner| port_of(owner, port));
-                    ports.chain(action_named(protocol, &system.ports[port]).map(action)).collect()
+                    let namesakes = action_named(protocol, &system.ports[port]).into_iter();
+                    ports.chain(namesakes.flat_map(|id| protocol.cases(id)).map(action)).collect()
                 }
-                Selector::Action(_, id) => vec![action(id)],
+                Selector::Action(_, id) => protocol.cases(id).map(action).collect(),
                 Selector::Any | Selector::Unfair => unreachable!("a name selects a port or an action"),
             }
         }
@@ -96,6 +106,7 @@ fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
     Ok(keys)
 }
 
+/// Returns the first [case](Protocol::cases) of the action with this name.
 fn action_named(protocol: &Protocol, name: &str) -> Option<ActionId> {
     protocol.actions.enumerate().find(|(_, action)| action.name == name).map(|(id, _)| id)
 }
@@ -130,7 +141,9 @@ fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowerin
             let error = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);
             Err(error.help("omit the type to select the port of any component"))
         }
-        Selector::Action(_, id) if !protocol.actions[id].parameters.iter().any(is_owner) => {
+        Selector::Action(_, id)
+            if !protocol.cases(id).flat_map(|case| &protocol.actions[case].parameters).any(is_owner) =>
+        {
             let message = format!("the action `{}` has no parameter of type `{type_name}`", name.text);
             let error = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, "");
             Err(error.help("omit the type to select every step of the action"))
@@ -150,7 +163,7 @@ fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selecto
     }
 
     let actions = protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
-    let names = system.ports.iter().chain(actions).map(String::as_str).collect_vec();
+    let names = system.ports.iter().chain(actions).map(String::as_str).dedup().collect_vec();
     let help = if system.types.iter().any(|ty| ty.state_named(&name.text).is_some()) {
         format!("`{}` is a state, but a step is identified by its action or its port", name.text)
     } else if let Some(near) = did_you_mean(&name.text, names.iter().copied()) {
@@ -188,7 +201,7 @@ pub(crate) fn ideal_response(
     let bound = definition
         .binder
         .iter()
-        .map(|binder| scope.binder(binder, "a quantifier", Names::Members))
+        .map(|binder| scope.binder(binder, "a quantifier", Names::Subjects))
         .collect::<Lowering<Vec<_>>>()?;
     let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
     if let Some(binder) = &definition.binder

@@ -11,8 +11,11 @@ use super::sequences::POSITION;
 use super::sequences::Sequence;
 use super::sets::{Form, Set};
 use super::value::Value;
+use crate::lower::declarations::assumptions::always_occurs;
 use crate::lower::declarations::types::{check_finite, resolve, unbounded_range};
+use crate::lower::encoding::beyond::may_fault;
 use crate::model::notation::DataType;
+use crate::model::variants::VariantType;
 use crate::model::{Expr, ExprKind, FLAG, Local, Quantifier, Type, build};
 use crate::{codes, lint};
 
@@ -26,6 +29,8 @@ pub(crate) enum Names {
     Members,
     /// They only enumerate the members, in one state.
     Counters,
+    /// They are the subjects of a liveness property, which has no cases. So a name may have any variant.
+    Subjects,
 }
 
 /// The values of a type over which a binder ranges.
@@ -43,6 +48,16 @@ impl Scope<'_> {
     fn range(&mut self, domain: &data::Type) -> Lowering<(Range, DataType)> {
         let span = domain.span();
         let collection = match domain {
+            data::Type::Members(collection)
+                if let Kind::Field(owner, variant) = &collection.kind
+                    && let Kind::Name(name) = &owner.kind
+                    && let Some(DataType::Variant(_)) = self.type_named(name) =>
+            {
+                return Ok((
+                    Range::All,
+                    resolve(self.protocol, &data::Type::Variant(name.clone(), variant.clone()))?,
+                ));
+            }
             data::Type::Members(collection) => self.operand(collection)?,
             data::Type::Named(name) if self.is_declared(&name.text) => {
                 if self.protocol.names.types.contains_key(&name.text) {
@@ -92,7 +107,7 @@ impl Scope<'_> {
 
     /// Binds the names of `binder`. Returns their local names, each with the condition under which `other` and the domain
     /// include its value. The condition for a record belongs to its last field. The local name for an element of a
-    /// sequence is its position.
+    /// sequence is its position. A variant is that of the current [case](Scope::by_cases).
     pub(crate) fn binder(
         &mut self,
         binder: &Binder,
@@ -147,6 +162,12 @@ impl Scope<'_> {
                 let member = Value::from(self.listed(members, &Expr::local(&local, span), &mut filters)?);
                 self.bind_value(name, member.clone(), Origin::Binder)?;
                 (member, vec![local])
+            } else if names == Names::Subjects
+                && let DataType::Variant(variants) = &ty
+                && variants.only_variant().is_none()
+            {
+                self.check_inhabited(variants, span)?;
+                self.bind_general(name, &ty, Origin::Binder)?
             } else {
                 self.bind(name, &ty, Origin::Binder)?
             };
@@ -178,6 +199,27 @@ impl Scope<'_> {
             bound.extend(inner);
         }
         Ok(bound)
+    }
+
+    /// Checks that the fields of all variants have values in every instance. Otherwise a name with all these fields would
+    /// have no value there, and the values of the other variants would be missed.
+    fn check_inhabited(&self, variants: &VariantType, span: Span) -> Lowering<()> {
+        let system = &self.protocol.architecture;
+        let fields = variants.fields.iter().flat_map(|(_, field)| field.scalars());
+        let actors = fields.filter(|field| self.protocol.is_actor(field));
+        let Some(ty) = actors.filter_map(Type::component).find(|ty| !always_occurs(system, *ty)) else {
+            return Ok(());
+        };
+
+        let message = format!(
+            "a liveness property cannot range over several variants, because some instance has no `{}`",
+            system.types[ty].name
+        );
+        let help = format!(
+            "write one property for each variant, as in `forall m in {}.{}: …`",
+            variants.declared.name, variants.declared.all[0].name
+        );
+        Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
     }
 
     /// Returns the member at `position`, and adds the `filters` that no earlier member equals it.
@@ -253,6 +295,38 @@ impl Scope<'_> {
         written: &Expression,
         span: Span,
     ) -> Lowering<Expr> {
+        let mut cases =
+            self.by_cases(span, |scope| scope.quantified_case(quantifier, binder, written, span))?;
+        if cases.len() == 1 {
+            return Ok(cases.remove(0));
+        }
+
+        // A quantifier evaluates its body for every value, but `&` and `|` would stop at the first case that decides them.
+        let is_universal = quantifier == Quantifier::Forall;
+        cases.retain(|case| !build::is(case, is_universal));
+        let mut conjuncts = Vec::new();
+        for case in cases.iter().skip(1) {
+            if may_fault(self.protocol, case, &self.signed) {
+                conjuncts.push(Expr::any(vec![self.copy(case, span)?, build::truth(true)], span));
+            }
+        }
+
+        conjuncts.push(match cases.len() {
+            0 => Expr { span, ..build::truth(is_universal) },
+            1 => cases.remove(0),
+            _ if is_universal => Expr::all(cases, span),
+            _ => Expr::any(cases, span),
+        });
+        Ok(Expr::all(conjuncts, span))
+    }
+
+    fn quantified_case(
+        &mut self,
+        quantifier: Quantifier,
+        binder: &Binder,
+        written: &Expression,
+        span: Span,
+    ) -> Lowering<Expr> {
         let count = self.bindings.len();
         let bound = self.binder(binder, "a quantifier", Names::Counters)?;
         self.depth += 2 * bound.len();
@@ -271,6 +345,6 @@ impl Scope<'_> {
             };
             body = Expr::quantified(quantifier, local, Expr::condition(kind, written.span), span);
         }
-        Ok(body)
+        Ok(self.decided(body))
     }
 }

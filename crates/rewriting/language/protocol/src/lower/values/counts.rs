@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::lower::counted_states;
-use paramcheck_rewriting_syntax::ast::data::{Binder, Expression, Kind};
+use paramcheck_rewriting_syntax::ast::data::{Aggregate, Binder, Expression, Kind};
 use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
@@ -105,28 +105,43 @@ impl Scope<'_> {
         Some(self.protocol.symbol(*symbol)).filter(|name| self.is_state(name))
     }
 
-    /// Lowers `count(j in T: F)`.
-    pub(crate) fn cardinality(
+    /// Lowers `count(j in T: F)` or `sum(j in T: e)`.
+    pub(crate) fn aggregate(
         &mut self,
+        function: Aggregate,
         binder: &Binder,
         written: &Expression,
         span: Span,
     ) -> Lowering<Expr> {
+        let terms = self.by_cases(span, |scope| match function {
+            Aggregate::Count => scope.cardinality(binder, written, span),
+            Aggregate::Sum => scope.summation(binder, written, span),
+        })?;
+        self.total(terms, span)
+    }
+
+    /// Lowers one case of `count(j in T: F)`.
+    fn cardinality(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
         let count = self.bindings.len();
         let (locals, filters): (Vec<_>, Vec<_>) =
             self.binder(binder, "a count", Names::Counters)?.into_iter().unzip();
         let condition = self.nested(locals.len() + 1, span, |scope| scope.condition(written))?;
         self.bindings.truncate(count);
-        count_of(
-            self.protocol,
-            locals,
-            Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span),
-            span,
-        )
+        let condition = Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span);
+        self.count_case(locals, condition, span)
     }
 
-    /// Lowers `sum(j in T: e)`.
-    pub(crate) fn summation(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
+    /// Like [`count_of`], but omits a case that its variant excludes.
+    fn count_case(&self, locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
+        let condition = self.decided(condition);
+        if self.case.has_variant() && build::is(&condition, false) {
+            return Ok(Expr { span, ..build::integer(0) });
+        }
+        count_of(self.protocol, locals, condition, span)
+    }
+
+    /// Lowers one case of `sum(j in T: e)`.
+    fn summation(&mut self, binder: &Binder, written: &Expression, span: Span) -> Lowering<Expr> {
         let count = self.bindings.len();
         let (locals, filters): (Vec<_>, Vec<_>) =
             self.binder(binder, "a sum", Names::Counters)?.into_iter().unzip();
@@ -142,7 +157,7 @@ impl Scope<'_> {
             let kind = ExprKind::If(Box::new([Expr::all(filters, span), summand, zero]));
             summand = Expr::new(kind, ty, written.span);
         }
-        Ok(locals.into_iter().rfold(summand, |summand, local| sum_of(local, summand, span)))
+        Ok(locals.into_iter().rfold(self.decided(summand), |summand, local| sum_of(local, summand, span)))
     }
 
     /// Lowers the size of a set, or the length of a sequence.
@@ -164,9 +179,13 @@ impl Scope<'_> {
             value => self.as_set(value, written.span)?,
         };
         let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
-        let (candidate, locals) = self.candidate(member, span)?;
-        let is_member = self.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
-        count_of(self.protocol, locals, is_member, span)
+        let terms = self.by_cases(span, |scope| {
+            let (candidate, locals) = scope.candidate(member, span)?;
+            let is_member =
+                scope.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
+            scope.count_case(locals, is_member, span)
+        })?;
+        self.total(terms, span)
     }
 
     fn classify(&self, term: &CountTerm) -> Lowering<Counted> {
@@ -217,7 +236,10 @@ impl Scope<'_> {
     }
 
     /// Adds up at least one number.
-    fn total(&self, terms: Vec<Expr>, span: Span) -> Lowering<Expr> {
+    fn total(&self, mut terms: Vec<Expr>, span: Span) -> Lowering<Expr> {
+        if terms.iter().any(Expr::is_count) {
+            terms.retain(|term| !matches!(term.kind, ExprKind::Constant(0)));
+        }
         let total = terms
             .into_iter()
             .map(Ok)

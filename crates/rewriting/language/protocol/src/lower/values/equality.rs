@@ -143,6 +143,9 @@ impl Scope<'_> {
                     conjuncts.extend(self.equal_parts(field, compatible_field(right, name), span)?);
                 }
             }
+            (Value::Variant(left), Value::Variant(right)) => {
+                conjuncts.extend(self.equal_variants(left, right, span)?)
+            }
             (Value::Sequence(left), Value::Sequence(right)) => {
                 conjuncts.push(self.agree(left, Comparison::Equal, right, span)?)
             }

@@ -6,11 +6,12 @@ use paramcheck_rewriting_rules::codes::errors;
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::lower::lower_formula;
 use paramcheck_rewriting_syntax::ast::ComponentFormula;
-use paramcheck_rewriting_syntax::ast::data::{self, Aggregate, Definition, Expression, Kind};
+use paramcheck_rewriting_syntax::ast::data::{self, Definition, Expression, Kind, Parameters};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::cases::Case;
 use super::counts::{count_hint, uncounted_state};
 use super::functions::Function;
 use super::places::declared_name;
@@ -87,7 +88,7 @@ pub(crate) struct Binding {
 /// The construct that binds a name.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// A step or a definition. This includes `self`.
+    /// A step, a definition or a procedure. This includes `self`.
     Parameter,
     /// A quantifier, a count or a loop.
     Binder,
@@ -109,6 +110,10 @@ pub(crate) struct Scope<'a> {
     pub(crate) choices: usize,
     /// The unused parameters for that purpose.
     pub(crate) reserved: Vec<Local>,
+    /// The variants of the names that the innermost construct binds.
+    pub(crate) case: Case,
+    /// Whether the text has been lowered before, for another case.
+    pub(crate) is_repeated: bool,
     /// The name of the safety property that is being lowered.
     property: Option<String>,
     pub(crate) warnings: Vec<Diagnostic>,
@@ -135,6 +140,8 @@ impl<'a> Scope<'a> {
             signed: Vec::new(),
             choices: 0,
             reserved: Vec::new(),
+            case: Case::default(),
+            is_repeated: false,
             property: None,
             warnings: Vec::new(),
             further_errors: Vec::new(),
@@ -146,10 +153,12 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Starts a new item.
+    /// Starts a new item, or a new case of one.
     pub(crate) fn enter(&mut self, context: Context) {
         let warnings = std::mem::take(&mut self.warnings);
-        *self = Scope { context, warnings, expansion: self.expansion, ..Scope::new(self.protocol) };
+        let case = std::mem::take(&mut self.case);
+        let Scope { expansion, is_repeated, .. } = *self;
+        *self = Scope { context, warnings, case, is_repeated, expansion, ..Scope::new(self.protocol) };
     }
 
     /// Starts the safety property `name`.
@@ -188,7 +197,8 @@ impl<'a> Scope<'a> {
         Local { id: LocalId::new(self.locals - 1), name, ty }
     }
 
-    /// Declares a parameter or a quantified name. Returns its value, and one local name for each field.
+    /// Declares a parameter of a step or a quantified name, in the current [case](Scope::by_cases). Returns its value, and
+    /// one local name for each field.
     pub(crate) fn bind(
         &mut self,
         name: &Ident,
@@ -196,13 +206,25 @@ impl<'a> Scope<'a> {
         origin: Origin,
     ) -> Lowering<(Value, Vec<Local>)> {
         self.check_fresh(name)?;
-        let (value, locals) = self.symbolic(&name.text, ty, name.span);
+        let (value, locals) = self.symbolic_case(&name.text, ty, name.span);
         self.bindings.push(Binding {
             name: name.clone(),
             value: value.clone(),
             origin,
             declared: ty.clone(),
         });
+        Ok((value, locals))
+    }
+
+    /// Like [`Scope::bind`], but the name may have any variant. Its tag is a local name too.
+    pub(crate) fn bind_general(
+        &mut self,
+        name: &Ident,
+        ty: &DataType,
+        origin: Origin,
+    ) -> Lowering<(Value, Vec<Local>)> {
+        let (value, locals) = self.symbolic(&name.text, ty, name.span);
+        self.bind_value(name, value.clone(), origin)?;
         Ok((value, locals))
     }
 
@@ -228,8 +250,13 @@ impl<'a> Scope<'a> {
         local.or(field).or(global).map_or(Ok(()), |first| Err(hidden(name, first)))
     }
 
+    /// Returns the names that the current position can see.
+    pub(crate) fn visible(&self) -> &[Binding] {
+        &self.bindings[self.hidden..]
+    }
+
     pub(crate) fn binding(&self, name: &str) -> Option<&Binding> {
-        self.bindings[self.hidden..].iter().find(|binding| binding.name.text == name)
+        self.visible().iter().find(|binding| binding.name.text == name)
     }
 
     /// The type whose variables need no prefix. Definitions do not see them.
@@ -274,7 +301,9 @@ impl<'a> Scope<'a> {
         let span = expression.span;
         self.nested(1, span, |scope| match &expression.kind {
             Kind::Parenthesized(inner) => scope.operand(inner),
-            Kind::Name(name) if let Some(ty) = scope.type_named(name) => scope.whole_type(ty, span),
+            Kind::Name(name) if let Some(ty) = scope.type_named(name) => {
+                scope.whole_type(&ty, span).map(Value::from)
+            }
             Kind::Name(name) => scope.name(name),
             Kind::Filter(binder, condition) => scope.filter(binder, condition),
             Kind::Field(..) | Kind::Index(..) => scope.read(expression),
@@ -282,12 +311,23 @@ impl<'a> Scope<'a> {
             Kind::Set(members) => scope.set_literal(members, None),
             Kind::Sequence(elements) => scope.sequence_literal(elements, None),
             Kind::Record(fields) => scope.record_literal(fields, span),
+            Kind::Variant(name, fields) => scope.variant_literal(name, fields, span),
+            Kind::Let(name, parts) => scope.local_definition(name, parts),
             Kind::If(parts) => scope.choice(parts, span),
             Kind::Binary(data::Operator::Arithmetic(operator), operands) => {
                 scope.computation(*operator, operands, span)
             }
             _ => scope.scalar_form(expression).map(Value::from),
         })
+    }
+
+    /// Lowers `let name = value: body`. The value is evaluated where the name is used.
+    fn local_definition(&mut self, name: &Ident, [value, body]: &[Expression; 2]) -> Lowering<Value> {
+        let value = self.operand(value)?;
+        self.bind_value(name, value, Origin::Let)?;
+        let body = self.operand(body)?;
+        self.bindings.pop();
+        Ok(body)
     }
 
     /// Lowers a literal or the value of a constant. In a generalized model, a parameter may replace it.
@@ -313,8 +353,8 @@ impl<'a> Scope<'a> {
             Kind::Formula(formula) => self.component_formula(formula, span),
             Kind::Count(term) => self.count(term),
             Kind::Size(set) => self.set_size(set, span),
-            Kind::Aggregate(Aggregate::Count, binder, body) => self.cardinality(binder, body, span),
-            Kind::Aggregate(Aggregate::Sum, binder, body) => self.summation(binder, body, span),
+            Kind::Aggregate(function, binder, body) => self.aggregate(*function, binder, body, span),
+            Kind::Is(value, variant) => self.variant_test(value, variant, span),
             Kind::In(operands) => {
                 let mut test = self.membership(operands, span)?;
                 test.place_at(span);
@@ -345,7 +385,7 @@ impl<'a> Scope<'a> {
 
     /// Accounts for an expression with `size` nodes and this `height` at the current position.
     fn charge(&mut self, size: usize, height: usize, span: Span) -> Lowering<()> {
-        self.expansion += if self.expanding.is_empty() { 0 } else { size };
+        self.expansion += if self.expanding.is_empty() && !self.is_repeated { 0 } else { size };
         if self.depth + height > MAX_DEPTH || self.expansion > MAX_EXPANSION {
             return Err(too_large("this expression is too large once its definitions are expanded", span));
         }
@@ -387,7 +427,9 @@ impl<'a> Scope<'a> {
                 let value = symbol.index() as i64;
                 Ok(Expr::constant(value, Domain::Enumeration([value].into()).into(), span).into())
             }
+            Some((Global::Variant(..), _)) => self.variant_literal(name, &[], span),
             Some((Global::Definition(definition), _)) => self.expand(definition, &[], span),
+            Some((Global::Procedure(_), _)) => Err(no_result(name)),
             _ if self.is_declared(&name.text) => {
                 self.read(&Expression { kind: Kind::Name(name.clone()), span })
             }
@@ -479,7 +521,7 @@ impl<'a> Scope<'a> {
             .variables
             .iter()
             .filter(|variable| variable.owner.is_some() && variable.owner == self.visible_owner());
-        let known = self.bindings[self.hidden..].iter().map(|binding| binding.name.text.as_str());
+        let known = self.visible().iter().map(|binding| binding.name.text.as_str());
         let known =
             known.chain(fields.map(declared_name)).chain(protocol.names.globals.keys().map(String::as_str));
 
@@ -552,6 +594,12 @@ impl<'a> Scope<'a> {
     fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {
         match self.protocol.names.globals.get(&name.text) {
             Some((Global::Definition(definition), _)) => self.expand(definition, arguments, span),
+            Some((Global::Procedure(_), _)) => Err(no_result(name)),
+            Some((Global::Variant(..), _)) if !self.protocol.names.links.contains_key(&name.text) => {
+                let message = format!("`{}` is a variant, which takes no arguments", name.text);
+                let help = format!("name its fields in braces, as in `{} {{id: 2}}`", name.text);
+                Err(Diagnostic::new(&codes::WRONG_TYPE, message, span, "").help(help))
+            }
             _ if let Some(function) = Function::named(&name.text)
                 && !self.protocol.names.links.contains_key(&name.text) =>
             {
@@ -624,18 +672,8 @@ impl<'a> Scope<'a> {
     /// Replaces a use of `definition` by its body.
     fn expand(&mut self, definition: &Definition, arguments: &[Expression], span: Span) -> Lowering<Value> {
         self.protocol.names.check_valid(&definition.name.text)?;
-        let parameters =
-            definition.parameters.iter().flat_map(|group| group.names.iter().map(move |name| (name, group)));
         let name = Ident { text: definition.name.text.clone(), span };
-        check_arity(&name, parameters.clone().count(), arguments.len(), span)?;
-        let mut bindings = Vec::new();
-        for ((name, group), argument) in parameters.zip(arguments) {
-            let declared = resolve(self.protocol, &group.domain)?;
-            // The body was checked for the declared type, so a narrower one must not make it invalid.
-            let value = self.typed(argument, &declared)?;
-            let value = self.widened(value, &declared, argument.span)?;
-            bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
-        }
+        let bindings = self.arguments(&name, &definition.parameters, arguments)?;
 
         if history::operands(self.protocol, definition).is_some() {
             let components =
@@ -645,7 +683,31 @@ impl<'a> Scope<'a> {
         self.within(&name, definition.body.span, bindings, |scope| scope.operand(&definition.body))
     }
 
-    /// Runs `lower` on the body of the definition or property `name`, in a scope that has only `bindings`.
+    /// Lowers the `arguments` of a `call`, and returns the bindings of its `parameters`.
+    pub(crate) fn arguments(
+        &mut self,
+        call: &Ident,
+        parameters: &[Parameters],
+        arguments: &[Expression],
+    ) -> Lowering<Vec<Binding>> {
+        let parameters =
+            parameters.iter().flat_map(|group| group.names.iter().map(move |name| (name, group)));
+        check_arity(call, parameters.clone().count(), arguments.len(), call.span)?;
+
+        let mut bindings = Vec::new();
+        for ((name, group), argument) in parameters.zip(arguments) {
+            let declared = resolve(self.protocol, &group.domain)?;
+            let value = self.typed(argument, &declared)?;
+            self.check_variants(&declared, &value.ty(), argument.span)?;
+
+            // The body was checked for the declared type, so a narrower one must not make it invalid.
+            let value = self.widened(value, &declared, argument.span)?;
+            bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
+        }
+        Ok(bindings)
+    }
+
+    /// Runs `lower` on the body of the definition, procedure or property `name`, in a scope that has only `bindings`.
     pub(crate) fn within<T>(
         &mut self,
         name: &Ident,
@@ -683,8 +745,7 @@ impl<'a> Scope<'a> {
     /// Returns the parameters and the names of the enclosing binders.
     pub(crate) fn outer_names(&self) -> impl Iterator<Item = &Binding> {
         // A definition means the same wherever it is used, so the names of its caller do not count.
-        let visible = self.bindings[self.hidden..].iter();
-        visible.filter(|outer| outer.origin != Origin::Let)
+        self.visible().iter().filter(|outer| outer.origin != Origin::Let)
     }
 
     /// Whether the current position is in the item itself, and not in a definition that it uses.
@@ -707,6 +768,13 @@ pub(crate) fn conjunction(operands: Vec<Expr>) -> ExprKind {
         _ => vec![operand],
     });
     ExprKind::And(flattened.collect())
+}
+
+/// Returns the diagnostic for a procedure in an expression.
+fn no_result(name: &Ident) -> Diagnostic {
+    let message = format!("`{}` is a procedure, which has no result", name.text);
+    let help = "call it as a statement of a block; a `def` with `=` names an expression";
+    Diagnostic::new(&codes::WRONG_TYPE, message, name.span, "").help(help)
 }
 
 /// Returns the first error among the diagnostics of a lowering that has failed.

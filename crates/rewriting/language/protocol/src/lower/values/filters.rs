@@ -13,6 +13,7 @@ use rustc_hash::FxHashMap;
 
 use super::binders::Names;
 use super::expression::{Lowering, Origin, Scope};
+use super::sequences::POSITION;
 use super::sets::{Form, Set};
 use super::value::{Measure, Value};
 use crate::codes;
@@ -30,10 +31,31 @@ pub(crate) struct Filter {
     pub(crate) condition: Expr,
 }
 
-impl From<Filter> for Value {
+impl From<Filter> for Set {
     fn from(filter: Filter) -> Self {
-        Set { member: Some(Box::new(filter.ty.clone())), form: Form::Filter(Box::new(filter)) }.into()
+        Set { member: Some(Box::new(filter.ty.clone())), form: Form::Filter(Box::new(filter)) }
     }
+}
+
+/// The values that a filter has in one [case](Scope::by_cases).
+struct FilterCase {
+    /// The value of its name.
+    member: Value,
+    /// The local names in that value.
+    fields: Vec<Local>,
+    condition: Expr,
+}
+
+/// Returns the set that consists of these cases, of which there is at least one.
+fn united(cases: Vec<FilterCase>) -> Set {
+    let member = cases[0].member.ty();
+    let mut parts = Vec::new();
+    for FilterCase { member: value, fields, condition } in cases {
+        let Value::Variant(value) = value else { return Filter { ty: member, fields, condition }.into() };
+        let variant = value.cases().next().expect("a case has one variant");
+        parts.push((variant.tag, Filter { ty: value.flat(variant).ty(), fields, condition }.into()));
+    }
+    Set { member: Some(Box::new(member)), form: Form::Variants(parts) }
 }
 
 impl Set {
@@ -46,14 +68,18 @@ impl Set {
 impl Scope<'_> {
     /// Lowers `{j in T: c}`.
     pub(crate) fn filter(&mut self, binder: &Binder, written: &Expression) -> Lowering<Value> {
+        let cases = self.by_cases(written.span, |scope| scope.filter_case(binder, written))?;
+        Ok(united(cases).into())
+    }
+
+    fn filter_case(&mut self, binder: &Binder, written: &Expression) -> Lowering<FilterCase> {
         let (fields, tests): (Vec<_>, Vec<_>) =
             self.binder(binder, "a filter", Names::Members)?.into_iter().unzip();
         let condition = self.condition(written)?;
         let Some(bound) = self.bindings.pop() else { unreachable!("a filter binds one name") };
 
         // The local name for an element of a sequence is its position, not its value.
-        let ty = bound.value.ty();
-        if !matches!(&bound.value.leaves(&ty)[0], Value::Scalar(first) if first.is_local(fields[0].id)) {
+        if fields[0].name.starts_with(POSITION) {
             let error = Diagnostic::new(
                 &codes::NO_SUCH_OPERATION,
                 "a sequence cannot be filtered",
@@ -66,7 +92,7 @@ impl Scope<'_> {
         }
 
         let condition = Expr::all(tests.into_iter().flatten().chain([condition]).collect(), written.span);
-        Ok(Filter { ty, fields, condition }.into())
+        Ok(FilterCase { member: bound.value, fields, condition: self.decided(condition) })
     }
 
     /// Returns the type that `name` denotes in an expression, where values and properties take precedence.
@@ -77,9 +103,12 @@ impl Scope<'_> {
     }
 
     /// Returns the set of all values of a type.
-    pub(crate) fn whole_type(&mut self, ty: DataType, span: Span) -> Lowering<Value> {
-        let (_, fields) = self.candidate(&ty, span)?;
-        Ok(Filter { ty, fields, condition: Expr { span, ..build::truth(true) } }.into())
+    pub(crate) fn whole_type(&mut self, ty: &DataType, span: Span) -> Lowering<Set> {
+        let cases = self.by_cases(span, |scope| {
+            let (member, fields) = scope.candidate(ty, span)?;
+            Ok(FilterCase { member, fields, condition: Expr { span, ..build::truth(true) } })
+        })?;
+        Ok(united(cases))
     }
 
     /// Declares a parameter of a step that is a set of `member`, which is written at `span`.
@@ -109,7 +138,7 @@ impl Scope<'_> {
         let operands = [&parameter, &placeholder].map(|local| Expr::local(local, name.span));
         let condition = Expr::condition(ExprKind::Member(Box::new(operands)), name.span);
         let filter = Filter { ty: member.clone(), fields: vec![placeholder], condition };
-        self.bind_value(name, filter.into(), Origin::Parameter)?;
+        self.bind_value(name, Set::from(filter).into(), Origin::Parameter)?;
         Ok(parameter)
     }
 

@@ -16,6 +16,7 @@ use super::numbers::conditional;
 use super::sequences::{self, Sequence};
 use super::sets::{self, Set};
 use super::value::{Value, compatible_field};
+use super::variants::Variant;
 use crate::codes;
 use crate::lower::encoding::beyond::may_fault;
 use crate::model::notation::DataType;
@@ -63,6 +64,7 @@ impl Value {
                 Value::Record(fields.collect())
             }
             Value::Optional(inner) => Optional { flag: provided(flag, &inner.flag, span), ..*inner }.into(),
+            Value::Variant(inner) => Variant { tag: provided(flag, &inner.tag, span), ..*inner }.into(),
             Value::Set(set) => {
                 let both = Box::new([Set::clone(&set), Set::clone(&set)]);
                 Set { form: sets::Form::If(present(flag, span), both), ..*set }.into()
@@ -84,7 +86,7 @@ impl Value {
             Value::Record(fields) => {
                 Value::Record(fields.into_iter().map(|(name, field)| (name, field.contents(flags))).collect())
             }
-            Value::Scalar(_) | Value::Set(_) | Value::Sequence(_) => self,
+            Value::Scalar(_) | Value::Set(_) | Value::Sequence(_) | Value::Variant(_) => self,
         }
     }
 
@@ -98,6 +100,12 @@ impl Value {
                 let pairs = fields.into_iter().zip(types);
                 Value::Record(pairs.map(|((name, field), (_, ty))| (name, field.decoded(ty))).collect())
             }
+            (Value::Variant(mut stored), DataType::Variant(ty)) => {
+                for (name, field) in &mut stored.fields {
+                    *field = field.clone().decoded(ty.field(name));
+                }
+                Value::Variant(stored)
+            }
             (Value::Optional(stored), DataType::Optional(ty)) => {
                 let span = stored.flag.span;
                 let mut conjuncts = vec![stored.flag];
@@ -109,7 +117,8 @@ impl Value {
     }
 }
 
-fn present(flag: &Expr, span: Span) -> Expr {
+/// Returns the condition that is true, but has a fault at `span` unless `flag` holds.
+pub(crate) fn present(flag: &Expr, span: Span) -> Expr {
     Expr::condition(ExprKind::Present(Box::new(flag.clone())), span)
 }
 
@@ -168,7 +177,9 @@ pub(crate) fn unused(protocol: &Protocol, ty: &DataType, span: Span) -> Value {
             }
             DataType::Set(_) => Set { member: None, form: sets::Form::Listed(Vec::new()) }.into(),
             DataType::Sequence(element) => Sequence { element, form: sequences::Form::Empty }.into(),
-            DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
+            DataType::Record(_) | DataType::Optional(_) | DataType::Variant(_) => {
+                unreachable!("a leaf has no parts")
+            }
         });
     }
     Value::assembled(ty, leaves)
@@ -202,6 +213,12 @@ impl Protocol {
             DataType::Record(fields) => {
                 DataType::Record(fields.into_iter().map(|(name, ty)| (name, self.with_flags(ty))).collect())
             }
+            DataType::Variant(mut ty) => {
+                for (_, field) in &mut ty.fields {
+                    *field = self.with_flags(field.clone());
+                }
+                DataType::Variant(ty)
+            }
             DataType::Optional(content) => DataType::Optional(inside(content)),
             DataType::Set(member) => DataType::Set(member.map(inside)),
             DataType::Sequence(element) => DataType::Sequence(element.map(inside)),
@@ -217,7 +234,7 @@ impl Scope<'_> {
         Ok(content)
     }
 
-    /// Returns `value` with a flag exactly where the compatible type `ty` has one.
+    /// Returns `value` with a flag exactly where the compatible type `ty` has one, and with the fields of its variants.
     pub(crate) fn aligned(&mut self, value: Value, ty: &DataType, span: Span) -> Lowering<Value> {
         match (value, ty) {
             (Value::Optional(optional), DataType::Optional(ty)) => {
@@ -236,6 +253,14 @@ impl Scope<'_> {
                     converted.push((name, self.aligned(field, ty, span)?));
                 }
                 Ok(Value::Record(converted))
+            }
+            (Value::Variant(variant), DataType::Variant(ty)) => {
+                self.check_variants(&DataType::Variant(ty.clone()), &variant.ty().into(), span)?;
+                let mut variant = variant.widened(self.protocol, ty);
+                for (name, field) in &mut variant.fields {
+                    *field = self.aligned(field.clone(), ty.field(name), span)?;
+                }
+                Ok(variant.into())
             }
             (value, DataType::Scalar(ty)) if self.protocol.has_own_none(ty) => Ok(value),
             (Value::Scalar(none), _) if none.ty.domain == Domain::Empty => {
@@ -265,6 +290,7 @@ impl Scope<'_> {
             Value::Optional(optional) => optional.flag.clone(),
             Value::Sequence(sequence) => self.length(&sequence.form, span)?,
             Value::Set(_) => return Ok(Vec::new()),
+            Value::Variant(variant) => return self.variant_evaluations(variant, span),
             Value::Record(fields) => {
                 let mut all = Vec::new();
                 for (_, field) in fields {

@@ -12,7 +12,7 @@ use super::counts::uncounted_state;
 use super::expression::{Context, Lowering, PRIME_HELP, Scope};
 use super::optional::with_unused;
 use super::sequences::{self, Sequence, cell_place};
-use super::sets::{Form, Set, loops};
+use super::sets::{Set, loops};
 use super::value::{Measure, Value, record_field};
 use crate::codes;
 use crate::lower::declarations::field;
@@ -58,11 +58,15 @@ impl<'a> Target<'a> {
             .collect()
     }
 
-    /// Returns the fields, if the target is a record.
+    /// Returns the fields, if the target is a record or a variant.
     pub(crate) fn fields(&self) -> Option<Vec<(String, Target<'a>)>> {
-        let DataType::Record(types) = self.ty else { return None };
+        let (types, mut offset) = match self.ty {
+            DataType::Record(types) => (types, 0),
+            DataType::Variant(ty) => (&ty.fields, 1),
+            _ => return None,
+        };
+
         let mut fields = Vec::new();
-        let mut offset = 0;
         for (name, ty) in types {
             fields.push((name.clone(), self.shifted(offset, ty)));
             offset += ty.leaves().len();
@@ -94,8 +98,19 @@ impl<'a> Scope<'a> {
     pub(crate) fn target(&mut self, expression: &Expression) -> Lowering<Target<'a>> {
         match self.path(expression)? {
             Path::Stored(target) => Ok(target),
+            Path::Computed(_) if self.selects_from_variant(expression) => {
+                let help = "assign the whole value, as in `x := reply {id: 2};`, or change the whole set, as in `net -= m;`";
+                Err(not_a_variable(expression.span).help(help))
+            }
             Path::Computed(_) => Err(not_a_variable(expression.span)),
         }
+    }
+
+    /// Whether `expression` is a field of a variant, or the part of a set that has one variant.
+    fn selects_from_variant(&mut self, expression: &Expression) -> bool {
+        let Kind::Field(whole, _) = &expression.kind else { return false };
+        let Ok(Path::Computed(whole)) = self.prefix(whole) else { return false };
+        matches!(whole, Value::Variant(_) | Value::Set(_))
     }
 
     /// Returns the place without its last indices, if `expression` names a whole array or a row of one.
@@ -125,7 +140,7 @@ impl<'a> Scope<'a> {
                     .is_some_and(|fields| fields.iter().any(is_array)) =>
             {
                 let prefix = self.prefix(written)?;
-                if select_field(&prefix, name, span)?.is_some() {
+                if self.select_field(&prefix, name, span)?.is_some() {
                     return Ok(None);
                 }
                 self.owned(prefix, name, written.span)?
@@ -219,15 +234,17 @@ impl<'a> Scope<'a> {
                     let ty = self.protocol.variables[place.variable].ty.clone();
                     Expr::read(place, ty).into()
                 }
-                DataType::Scalar(ty) if self.protocol.enclosing_flag(place.variable).is_some() => {
+                DataType::Scalar(ty) if self.protocol.enclosing_value(place.variable).is_some() => {
                     Expr::read(place, with_unused(self.protocol, &ty)).into()
                 }
                 DataType::Scalar(ty) => Expr::read(place, ty).into(),
-                DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
+                DataType::Set(member) => Set { member, form: self.stored_set(place) }.into(),
                 DataType::Sequence(element) => {
                     Sequence { element, form: sequences::Form::Stored(place) }.into()
                 }
-                DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
+                DataType::Record(_) | DataType::Optional(_) | DataType::Variant(_) => {
+                    unreachable!("a leaf has no parts")
+                }
             });
         }
         Ok(Value::assembled(target.ty, leaves))
@@ -256,7 +273,7 @@ impl<'a> Scope<'a> {
             }
             Kind::Field(written, name) => {
                 let prefix = self.prefix(written)?;
-                match select_field(&prefix, name, span)? {
+                match self.select_field(&prefix, name, span)? {
                     Some(field) if indices.is_empty() => return Ok(field),
                     Some(field) => {
                         return self
@@ -318,6 +335,7 @@ impl<'a> Scope<'a> {
     /// Lowers the expression before a dot. A record is not read yet, because only one of its fields is needed.
     fn prefix(&mut self, written: &Expression) -> Lowering<Path<'a>> {
         let is_path = match &written.kind {
+            Kind::Name(name) if let Some(DataType::Variant(_)) = self.type_named(name) => false,
             Kind::Name(name) if self.type_named(name).is_some() => return Err(self.unknown(name)),
             Kind::Name(name) => self.is_variable(&name.text),
             kind => matches!(kind, Kind::Field(..) | Kind::Index(..)),
@@ -330,7 +348,8 @@ impl<'a> Scope<'a> {
         self.inside(path, written.span)
     }
 
-    /// Continues with the content, if the path at `span` leads to an optional value.
+    /// Continues with the content, if the path at `span` leads to an optional value. The parts of a variant, or of a set of
+    /// variants, cannot be assigned.
     fn inside(&mut self, path: Path<'a>, span: Span) -> Lowering<Path<'a>> {
         match path {
             Path::Stored(target) if let Some(mut content) = target.content() => {
@@ -338,7 +357,12 @@ impl<'a> Scope<'a> {
                     unreachable!("the target has a flag")
                 };
                 content.flags.push(optional.flag);
-                Ok(Path::Stored(content))
+                self.inside(Path::Stored(content), span)
+            }
+            Path::Stored(target)
+                if matches!(target.ty, DataType::Variant(_)) || target.ty.variant_members().is_some() =>
+            {
+                self.stored(&target).map(Path::Computed)
             }
             Path::Computed(Value::Optional(optional)) => self.required(*optional, span).map(Path::Computed),
             path => Ok(path),
@@ -421,25 +445,30 @@ impl<'a> Scope<'a> {
             }
         }
     }
-}
 
-/// Selects a field, if `prefix` is a record. `span` covers both.
-fn select_field<'a>(prefix: &Path<'a>, name: &Ident, span: Span) -> Lowering<Option<Path<'a>>> {
-    Ok(match prefix {
-        Path::Stored(record) => {
-            let Some(fields) = record.fields() else { return Ok(None) };
-            let mut field = record_field(&fields, name)?.clone();
-            field.first.span = span;
-            Some(Path::Stored(field))
-        }
-        Path::Computed(Value::Record(fields)) => {
-            Some(Path::Computed(match record_field(fields, name)?.clone() {
-                Value::Scalar(field) => Expr { span, ..*field }.into(),
-                other => other,
-            }))
-        }
-        Path::Computed(_) => None,
-    })
+    /// Selects a field, if `prefix` is a record or a variant. In a set of variants, it selects the members of one. `span`
+    /// covers both.
+    fn select_field(&mut self, prefix: &Path<'a>, name: &Ident, span: Span) -> Lowering<Option<Path<'a>>> {
+        let selected = match prefix {
+            Path::Stored(record) => {
+                let Some(fields) = record.fields() else { return Ok(None) };
+                let mut field = record_field(&fields, name)?.clone();
+                field.first.span = span;
+                return Ok(Some(Path::Stored(field)));
+            }
+            Path::Computed(Value::Record(fields)) => record_field(fields, name)?.clone(),
+            Path::Computed(Value::Variant(variant)) => self.variant_field(variant, name, span)?,
+            Path::Computed(Value::Set(set)) if let Some(member) = set.ty().variant_members() => {
+                self.members_of_variant(set, member, name)?.into()
+            }
+            Path::Computed(_) => return Ok(None),
+        };
+
+        Ok(Some(Path::Computed(match selected {
+            Value::Scalar(field) => Expr { span, ..*field }.into(),
+            other => other,
+        })))
+    }
 }
 
 /// Returns the name of a variable without the fields that select it.

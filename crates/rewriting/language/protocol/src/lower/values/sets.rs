@@ -4,16 +4,22 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope};
 use super::filters::Filter;
 use super::numbers::is_nonnegative;
+use super::optional::{Optional, not_optional};
 use super::value::{Measure, Value};
+use super::variants::{Variant, possible_variant};
 use crate::codes;
 use crate::lower::declarations::types::check_finite;
 use crate::model::notation::DataType;
-use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Statement, Type};
+use crate::model::variants::{VariantSet, VariantType};
+use crate::model::{
+    Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Statement, Type, build,
+};
 
 /// A set-valued expression.
 #[derive(Clone, Debug)]
@@ -30,6 +36,8 @@ pub(crate) enum Form {
     Stored(Place),
     Listed(Vec<Value>),
     Filter(Box<Filter>),
+    /// The members of some variants: for each tag, the set of their [flat](VariantType::flat) forms.
+    Variants(Vec<(i64, Set)>),
     Union(Box<[Set; 2]>),
     Difference(Box<[Set; 2]>),
     Intersection(Box<[Set; 2]>),
@@ -57,6 +65,7 @@ impl Set {
         match &self.form {
             Form::Stored(place) => Measure::above(place.operands().map(Measure::of)),
             Form::Filter(filter) => Measure::of(&filter.condition),
+            Form::Variants(parts) => Measure::above(parts.iter().map(|(_, part)| part.measure())),
             Form::Listed(members) => Measure::above(members.iter().map(Value::measure)),
             Form::Union(both) | Form::Difference(both) | Form::Intersection(both) => {
                 Measure::above(both.iter().map(Set::measure))
@@ -234,7 +243,12 @@ impl<'a> Scope<'a> {
         }
 
         // Only a listed member can contain `none`.
-        if subject.ty().has_flag() && matches!(set.form, Form::Stored(_) | Form::Filter(_)) {
+        let needs_content = match set.form {
+            Form::Stored(_) | Form::Filter(_) => subject.ty().has_flag(),
+            Form::Variants(_) => matches!(subject, Value::Optional(_)),
+            _ => false,
+        };
+        if needs_content {
             let mut conjuncts = Vec::new();
             self.charge_copy(subject.measure(), span)?;
             let content = subject.clone().contents(&mut conjuncts);
@@ -254,6 +268,7 @@ impl<'a> Scope<'a> {
             }
             Form::Filter(filter) => return self.passes(filter, subject, span),
             Form::Listed(members) => return self.is_listed(subject, members, span),
+            Form::Variants(parts) => return self.is_in_part(parts, subject, span),
             Form::Stored(set) => {
                 let place = self.element(set, subject)?;
                 let mut conjuncts = self.type_tests(&place)?;
@@ -264,10 +279,62 @@ impl<'a> Scope<'a> {
         Ok(Expr::condition(kind, span))
     }
 
-    /// Returns the declared type of the members of a variable.
+    /// Like [`Scope::contains`], for the `parts` of a set of variants.
+    fn is_in_part(&mut self, parts: &[(i64, Set)], subject: &Value, span: Span) -> Lowering<Expr> {
+        // The types also allow the literal `none`.
+        let Value::Variant(subject) = subject else { return Ok(Expr { span, ..build::truth(false) }) };
+
+        let mut cases = Vec::new();
+        for variant in subject.cases() {
+            let Some((_, part)) = parts.iter().find(|(tag, _)| *tag == variant.tag) else { continue };
+            let has_variant = self.is_among(subject, &|other| other.tag == variant.tag, span)?;
+            let is_member =
+                self.nested(2, span, |scope| scope.contains(part, &subject.flat(variant), span))?;
+            let is_known = build::is(&has_variant, true);
+            cases.push(if is_known { is_member } else { Expr::all(vec![has_variant, is_member], span) });
+        }
+
+        match cases.len() {
+            0 => self.is_among(subject, &|_| false, span),
+            1 => Ok(cases.remove(0)),
+            _ => Ok(Expr::any(cases, span)),
+        }
+    }
+
+    /// Returns the form of the stored set whose first array is at `place`.
+    pub(crate) fn stored_set(&self, place: Place) -> Form {
+        let Some(set) = self.protocol.variant_set(place.variable) else { return Form::Stored(place) };
+        let mut parts = Vec::new();
+        for (variant, &variable) in set.member.variants().zip_eq(&set.parts) {
+            let member = Some(Box::new(set.member.flat(variant).ty));
+            parts
+                .push((variant.tag, Set { member, form: Form::Stored(Place { variable, ..place.clone() }) }));
+        }
+        Form::Variants(parts)
+    }
+
+    /// Lowers `set.name`, where `set` has members of the type `member`.
+    pub(crate) fn members_of_variant(
+        &mut self,
+        set: &Set,
+        member: &VariantType,
+        name: &Ident,
+    ) -> Lowering<Set> {
+        let variant = possible_variant(self.protocol, member, name)?;
+        let restricted = DataType::from(member.restricted(variant));
+        let form = match &set.form {
+            Form::Variants(parts) => {
+                Form::Variants(parts.iter().filter(|(tag, _)| *tag == variant.tag).cloned().collect())
+            }
+            _ => Form::Intersection(Box::new([self.whole_type(&restricted, name.span)?, set.clone()])),
+        };
+        Ok(Set { member: Some(Box::new(restricted)), form })
+    }
+
+    /// Returns the declared type of the members of an array. For a variant, that is its flat form.
     pub(crate) fn member_type(&self, set: &Place) -> &'a DataType {
         let member = self.protocol.names.notation.parts[&set.variable].member.as_ref();
-        member.expect("the variable is a set")
+        &member.expect("the variable is a set").ty
     }
 
     /// Returns the array element that stores whether `member` is in `set`.
@@ -318,10 +385,10 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Returns a value that ranges over all possible members of a set, and its local names.
+    /// Returns a value that ranges over the possible members of a set in the current [case](Scope::by_cases), and its local names.
     pub(crate) fn candidate(&mut self, member: &DataType, span: Span) -> Lowering<(Value, Vec<Local>)> {
         check_finite(self.protocol, member, "the members of this set", span)?;
-        Ok(self.symbolic("member", member, span))
+        Ok(self.symbolic_case("member", member, span))
     }
 
     /// Returns the conjuncts of the condition that `left` is a subset of `right`.
@@ -335,15 +402,18 @@ impl<'a> Scope<'a> {
             }
             return members.iter().map(|member| self.contains(right, member, span)).collect();
         }
-        let (candidate, locals) = self.candidate(member, span)?;
-        let disjuncts = self.nested(locals.len() + 2, span, |scope| {
-            Ok(vec![
-                scope.contains(left, &candidate, span)?.negated(),
-                scope.contains(right, &candidate, span)?,
-            ])
-        })?;
-        let forall = |body, local| Expr::quantified(Quantifier::Forall, local, body, span);
-        Ok(vec![locals.into_iter().rfold(Expr::any(disjuncts, span), forall)])
+
+        self.by_cases(span, |scope| {
+            let (candidate, locals) = scope.candidate(member, span)?;
+            let disjuncts = scope.nested(locals.len() + 2, span, |scope| {
+                Ok(vec![
+                    scope.contains(left, &candidate, span)?.negated(),
+                    scope.contains(right, &candidate, span)?,
+                ])
+            })?;
+            let forall = |body, local| Expr::quantified(Quantifier::Forall, local, body, span);
+            Ok(scope.decided(locals.into_iter().rfold(Expr::any(disjuncts, span), forall)))
+        })
     }
 
     /// Returns the statements that insert all members of `source` into `target`, or remove them.
@@ -356,7 +426,7 @@ impl<'a> Scope<'a> {
         let Some(member) = &source.member else { return Ok(Vec::new()) };
         match &source.form {
             Form::Listed(members) => {
-                members.iter().map(|member| self.change_one(target, change, member)).collect()
+                members.iter().map(|member| self.change_member(target, change, member)).flatten_ok().collect()
             }
             Form::Union(both) => {
                 both.iter().map(|operand| self.change(target, change, operand)).flatten_ok().collect()
@@ -367,12 +437,69 @@ impl<'a> Scope<'a> {
                 Ok(vec![Statement::If(self.copy(condition, target.span)?, then, otherwise)])
             }
             _ => {
-                let (candidate, locals) = self.candidate(member, target.span)?;
-                let is_member = self.contains(source, &candidate, target.span)?;
-                let assignment = self.change_one(target, change, &candidate)?;
-                Ok(vec![loops(locals, Statement::If(is_member, vec![assignment], Vec::new()))])
+                let cases = self.by_cases(target.span, |scope| {
+                    let (candidate, locals) = scope.candidate(member, target.span)?;
+                    let is_member = scope.contains(source, &candidate, target.span)?;
+                    let assignments = scope.change_member(target, change, &candidate)?;
+                    Ok(scope.decided_block(vec![loops(
+                        locals,
+                        Statement::If(is_member, assignments, Vec::new()),
+                    )]))
+                })?;
+                Ok(cases.concat())
             }
         }
+    }
+
+    /// Returns the statements that insert or remove one member.
+    fn change_member(&mut self, target: &Place, change: Change, member: &Value) -> Lowering<Vec<Statement>> {
+        let span = target.span;
+        let Some(set) = self.protocol.variant_set(target.variable) else {
+            return Ok(vec![self.change_one(target, change, member)?]);
+        };
+
+        let member = match (member, change) {
+            (Value::Variant(member), _) => member,
+            (Value::Optional(optional), Change::Remove) => {
+                let removal = self.change_member(target, change, &optional.content)?;
+                return Ok(vec![Statement::If(optional.flag.clone(), removal, Vec::new())]);
+            }
+            (Value::Optional(optional), Change::Insert) => {
+                let content = self.required(Optional::clone(optional), span)?;
+                return self.change_member(target, change, &content);
+            }
+            _ => return Err(not_optional(self.protocol, &set.member.clone().into(), span)),
+        };
+        if change == Change::Insert {
+            self.check_variants(&set.member.clone().into(), &member.ty().into(), member.tag.span)?;
+        }
+        self.change_variant(target, set, change, member)
+    }
+
+    /// Like [`Scope::change_member`], for a `set` of variants.
+    fn change_variant(
+        &mut self,
+        target: &Place,
+        set: &VariantSet,
+        change: Change,
+        member: &Variant,
+    ) -> Lowering<Vec<Statement>> {
+        let mut statements = self.evaluate(&member.tag.clone().into(), target.span)?;
+        for (variant, &variable) in set.member.variants().zip_eq(&set.parts) {
+            if !member.cases().contains(variant) {
+                continue;
+            }
+
+            let assignment =
+                self.change_one(&Place { variable, ..target.clone() }, change, &member.flat(variant))?;
+            let has_variant = self.is_among(member, &|other| other.tag == variant.tag, target.span)?;
+            if build::is(&has_variant, true) {
+                statements.push(assignment);
+            } else {
+                statements.push(Statement::If(has_variant, vec![assignment], Vec::new()));
+            }
+        }
+        Ok(statements)
     }
 
     /// Inserting a value outside the type of the members is a fault, but removing one has no effect.
@@ -406,7 +533,11 @@ impl<'a> Scope<'a> {
     /// Returns the statements for `target := source`.
     pub(crate) fn store_set(&mut self, target: &Place, source: &Set) -> Lowering<Vec<Statement>> {
         // The insertions read the state before the step, and override the clearing.
-        let mut statements = vec![self.fill(target, Some(Expr::constant(0, Type::BOOL, target.span)))?];
+        let mut statements = Vec::new();
+        for variable in self.protocol.set_parts(target.variable) {
+            let absent = Expr::constant(0, Type::BOOL, target.span);
+            statements.push(self.fill(&Place { variable, ..target.clone() }, Some(absent))?);
+        }
         statements.extend(self.change(target, Change::Insert, source)?);
         Ok(statements)
     }

@@ -2,6 +2,8 @@
 //!
 //! A record has one expression for each field. Records are compatible if they have the same fields, in any order.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind, NamedValue};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -12,6 +14,7 @@ use super::expression::{Lowering, Scope};
 use super::optional::Optional;
 use super::sequences::{self, Sequence};
 use super::sets::{Form, Set};
+use super::variants::Variant;
 use crate::codes;
 use crate::lower::declarations::types::{MAX_FIELDS, check_fields, too_many_fields};
 use crate::lower::did_you_mean;
@@ -26,6 +29,7 @@ pub(crate) enum Value {
     Set(Box<Set>),
     Sequence(Box<Sequence>),
     Optional(Box<Optional>),
+    Variant(Box<Variant>),
 }
 
 impl From<Expr> for Value {
@@ -76,6 +80,7 @@ impl Value {
             }
             Value::Set(set) => set.ty(),
             Value::Optional(optional) => DataType::Optional(Box::new(optional.content.ty())),
+            Value::Variant(variant) => variant.ty().into(),
             Value::Sequence(sequence) => DataType::Sequence(sequence.element.clone()),
         }
     }
@@ -89,10 +94,14 @@ impl Value {
                 Measure::above([Measure::of(&optional.flag), optional.content.measure()])
             }
             Value::Sequence(sequence) => sequence.form.measure(),
+            Value::Variant(variant) => {
+                let fields = variant.fields.iter().map(|(_, field)| field.measure());
+                Measure::above(fields.chain([Measure::of(&variant.tag)]))
+            }
         }
     }
 
-    /// Returns the scalars, flags, sets and sequences, in the order of the compatible type `ty`, which has the same flags.
+    /// Returns the scalars, flags, sets and sequences, in the order of the compatible type `ty`, which has the same flags and fields.
     pub(crate) fn leaves(&self, ty: &DataType) -> Vec<Value> {
         match (self, ty) {
             (Value::Record(fields), DataType::Record(types)) => {
@@ -100,6 +109,13 @@ impl Value {
             }
             (Value::Optional(optional), DataType::Optional(ty)) => {
                 [vec![optional.flag.clone().into()], optional.content.leaves(ty)].concat()
+            }
+            (Value::Variant(variant), DataType::Variant(ty)) => {
+                let fields = ty
+                    .fields
+                    .iter()
+                    .flat_map(|(name, ty)| compatible_field(&variant.fields, name).leaves(ty));
+                [variant.tag.clone().into()].into_iter().chain(fields).collect()
             }
             (Value::Optional(_), _) | (_, DataType::Optional(_)) => {
                 unreachable!("the value has been aligned")
@@ -118,6 +134,13 @@ impl Value {
                 DataType::Optional(content) => {
                     let Some(Value::Scalar(flag)) = leaves.next() else { unreachable!("a flag is a scalar") };
                     Optional { flag: *flag, content: take(content, leaves) }.into()
+                }
+                DataType::Variant(ty) => {
+                    let Some(Value::Scalar(tag)) = leaves.next() else { unreachable!("a tag is a scalar") };
+                    let fields =
+                        ty.fields.iter().map(|(name, ty)| (name.clone(), take(ty, leaves))).collect();
+                    let tag = Expr { ty: ty.tag_type().clone(), ..*tag };
+                    Variant { declared: Arc::clone(&ty.declared), tag, fields }.into()
                 }
                 _ => leaves.next().expect("every leaf has a value"),
             }
@@ -187,6 +210,10 @@ impl Scope<'_> {
             Value::Scalar(expression) => return Ok(*expression),
             Value::Optional(optional) => return self.scalar(optional.required(span), span),
             Value::Record(fields) => ("a record", format!("select a field, such as `.{}`", fields[0].0)),
+            Value::Variant(variant) => {
+                let example = &variant.declared.all[0].name;
+                ("a variant", format!("select a field, or test the variant, as in `m is {example}`"))
+            }
             Value::Sequence(_) => (
                 "a sequence",
                 "write `s[i]` for an element, `#s` for the length and `append(s, x)` to add one element"
@@ -211,6 +238,7 @@ impl Scope<'_> {
                     "a sequence is written `[]` or `[a, b]`, with elements of one type"
                 }
                 (DataType::Record(_), _) => "a record lists all its fields, as in `{src: n, kind: ack}`",
+                (DataType::Variant(_), _) => "a value begins with its variant, as in `reply {id: 2}`",
                 (DataType::Scalar(_) | DataType::Optional(_), _) => "use a value of the expected type",
             };
             let message = format!(
@@ -290,7 +318,9 @@ impl Scope<'_> {
                 DataType::Sequence(element) => {
                     leaves.push(Sequence { element, form: sequences::Form::Empty }.into())
                 }
-                DataType::Record(_) | DataType::Optional(_) => unreachable!("a leaf has no parts"),
+                DataType::Record(_) | DataType::Optional(_) | DataType::Variant(_) => {
+                    unreachable!("a leaf has no parts")
+                }
             }
         }
         (Value::assembled(ty, leaves), locals)
