@@ -12,6 +12,8 @@ syntax match rwsNumber /\<\d\+\>/
 syntax match rwsPort /-\zs[A-Za-z_][A-Za-z0-9_']*\ze->/
 syntax match rwsState /#\zs[A-Za-z_][A-Za-z0-9_'.]*/
 syntax match rwsCall /\<[A-Za-z_][A-Za-z0-9_']*\ze\s*(/
+" A variant with fields.
+syntax match rwsCall /\<[A-Za-z_][A-Za-z0-9_']*\ze\s*{\s*\k\+\s*\%(,\|:=\@!\)/
 " These are keywords only before a name.
 syntax match rwsControl /\<\%(all\|some\|each\|within\|\%(left\|right\)\s\+of\)\ze\s\+[A-Za-z_]/
 syntax match rwsFormula /\<\%(left\|right\|next\|first\|last\|above\|below\|meets\)\ze\s\+\%(of\>\)\@![A-Za-z_]/
@@ -22,6 +24,7 @@ syntax match rwsFormula /\%(=\s*\)\@<=terminates\ze\s*;/
 syntax match rwsDeclaration /\<\%(const\|param\|type\|var\|def\|action\|invariant\)\ze\s\+[A-Za-z_]/
 syntax match rwsDeclaration /\%(\<type\s\+\k\+\s\+\)\@80<=ordered\>/
 syntax match rwsControl /\<\%(with\|forall\|exists\|for\|let\|other\|many\|by\)\ze\s\+[A-Za-z_]/
+syntax match rwsControl /\%([[:alnum:]_')\]}]\s\+\)\@20<=is\ze\s\+\%(in\>\)\@![A-Za-z_]/
 syntax match rwsControl /\<\%(when\|assume\|assert\|if\|then\|else\)\ze\%(\s\+[A-Za-z0-9_(!#{]\|\s*$\)/
 syntax match rwsControl /\%(\<system\s\+\)\@20<=\%(line\|ring\|star\|tree\)\ze\s\+[A-Za-z_]/
 syntax match rwsControl /\<count\ze(\%(\s*\k\+\s*,\)*\s*\k\+\s\+in\>/

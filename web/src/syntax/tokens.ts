@@ -35,13 +35,14 @@ const RULES: Record<string, Rule[]> = {
     ],
     // These are also common identifiers, so they count as keywords only before another word.
     [/(?:eventually|possible)(?=\s+[!(])/y, "keyword"],
-    [/(?:fair|weak|strong|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
+    [/(?:fair|weak|strong|each|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
     [
       /(?:const|param|type|var|def|action|invariant|with|forall|exists|for|let|other)(?=\s+[\p{L}_])/uy,
       "keyword",
     ],
     [/(?:many|by|(?<=system\s+)(?:line|ring|star|tree))(?=\s+[\p{L}_])|ordered(?=\s*;)/uy, "keyword"],
+    [/(?<=[\p{L}\p{N}_')\]}]\s+)is(?=\s+(?!in\b)[\p{L}_])/uy, "keyword"],
     [/(?:when|assume|assert|if|then|else)(?=\s+[\p{L}\p{N}_(!#{]|\s*$)/uy, "keyword"],
     [/(?:count|sum)(?=\([\p{L}\p{N}_',\s]+\sin\b)/uy, "keyword"],
     [words("bool int nat se[tq]\\s+of"), "typeName"],
