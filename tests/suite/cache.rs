@@ -84,37 +84,39 @@ fn compare_instance(text: &str, users: Users, context: &str, tally: &mut Tally) 
     Some(())
 }
 
-/// Compares the model for each seed, under weak fairness so that steps have units.
-fn compare_random(name: &str, users: Users, text: impl Fn(u64) -> String) -> Tally {
+/// Compares the models for this number of seeds, under weak fairness so that steps have units.
+fn compare_random(name: &str, count: u64, users: Users, text: impl Fn(u64) -> String) -> Tally {
     let mut tally = Tally::default();
-    for seed in seeds(60, 500) {
+    for seed in seeds(count, 500) {
         let schedule =
             if name.ends_with(".ccs") && seed % 3 == 0 { Schedule::RoundRobin } else { Schedule::Any };
         let settings = Settings { fairness: Some(Fairness::Weak), schedule, ..Settings::default() };
         compare(SourceFile::new(name, text(seed)), &settings, users, &mut tally);
     }
     eprintln!("{name} {tally:?}");
-    assert_enough!(tally.systems >= 20, "{name}: {tally:?}");
+    assert_enough!(tally.systems >= 30, "{name}: {tally:?}");
     tally
 }
 
 fn random_models(users: Users) {
     for fragment in [Fragment::Finite, Fragment::Relational, Fragment::Notation, Fragment::Whole] {
-        let tally = compare_random("random.rws", users, |seed| protocol::text(seed, fragment));
-        assert_enough!(tally.with_faults >= 3 && tally.with_choices >= 3, "{tally:?}");
+        let tally = compare_random("random.rws", 60, users, |seed| protocol::text(seed, fragment));
+        assert_enough!(tally.with_faults >= 3 && tally.with_choices >= 3 && tally.with_any >= 3, "{tally:?}");
         assert_enough!(fragment != Fragment::Relational || tally.with_sorts >= 3, "{tally:?}");
     }
 
+    // Many random processes and R-CHECK systems are skipped, so they get more seeds.
     let checks = "check safe = always !(did tau & can 'b); check often = ltl G F (can a | terminated);";
-    compare_random("random.ccs", users, |seed| format!("{} {checks}", Generator::new(4 * seed).file()));
-    compare_random("random.chor", users, |seed| {
+    compare_random("random.ccs", 240, users, |seed| format!("{} {checks}", Generator::new(4 * seed).file()));
+    let tally = compare_random("random.rcp", 240, users, |seed| Systems::new(seed).text(3));
+    assert_enough!(tally.with_faults >= 3 && tally.with_choices >= 3, "{tally:?}");
+
+    compare_random("random.chor", 60, users, |seed| {
         format!("system {}; a@x; check safe = always !did a;", Generator::new(4 * seed + 3).choreography(4))
     });
-
-    let tally = compare_random("random.labs", users, labs::system);
+    let tally = compare_random("random.labs", 60, users, labs::system);
     assert_enough!(tally.with_faults >= 1, "{tally:?}");
-    let tally = compare_random("random.rcp", users, |seed| Systems::new(seed).text(3));
-    assert_enough!(tally.with_faults >= 3 && tally.with_choices >= 3, "{tally:?}");
+    assert_enough!(tally.with_joins >= 10 && tally.with_definitions >= 10, "{tally:?}");
 }
 
 /// Compares one in `short` models of the corpus, or all in the long mode.

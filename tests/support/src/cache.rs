@@ -31,6 +31,8 @@ const MAX_INITIAL_STATES: usize = 20;
 const MAX_LISTED_STATES: usize = 5_000;
 /// The maximum number of steps of a state that is compared.
 const MAX_STEPS: usize = 300;
+/// The number of words of all targets after which no further state of a system is compared.
+const MAX_TARGET_WORDS: usize = 4_000;
 /// The maximum number of properties of a system that are compared.
 const MAX_PROPERTIES: usize = 4;
 /// The work for translating a system, or for listing its initial states.
@@ -58,6 +60,8 @@ pub struct Tally {
     pub with_faults: usize,
     /// Those with a step that chooses values.
     pub with_choices: usize,
+    /// Those whose text assigns `any`.
+    pub with_any: usize,
     /// Those with opaque or ordered values.
     pub with_sorts: usize,
     /// Those with joins.
@@ -122,7 +126,7 @@ pub fn translation_budget() -> Budget {
 }
 
 impl Tally {
-    /// Compares the first states of a translation with this number of properties. `context` appears in a failure.
+    /// Compares the first states of a translation with this number of properties. `context` has the model's text.
     pub fn compare<V>(
         &mut self,
         translation: &dyn Translation<V>,
@@ -150,6 +154,7 @@ impl Tally {
         self.systems += 1;
         self.with_faults += usize::from(observations().any(|it| it.expanded.halt.is_some()));
         self.with_choices += usize::from(firings.any(|firing| !firing.choices.is_empty()));
+        self.with_any += usize::from(context.contains(":= any"));
         self.with_sorts += usize::from(subject.commands.slots.iter().any(|values| values.sort().is_some()));
         self.with_joins += usize::from(!subject.commands.joins.is_empty());
         self.with_definitions += usize::from(!subject.commands.definitions.is_empty());
@@ -198,7 +203,8 @@ impl<'a> Subject<'a> {
         let mut seen: HashSet<Packed> = queue.iter().cloned().collect();
 
         let mut observed = Vec::new();
-        while observed.len() < queue.len().min(MAX_STATES) {
+        let mut target_words = 0;
+        while observed.len() < queue.len().min(MAX_STATES) && target_words < MAX_TARGET_WORDS {
             let state = queue[observed.len()].clone();
             let Some(observation) = observer.observe(&state, &mut buffers) else { break };
             let goals_agree = observation.labelings.iter().all(|labeling| labeling.goals_agree);
@@ -209,6 +215,7 @@ impl<'a> Subject<'a> {
                     queue.push(target.clone());
                 }
             }
+            target_words += observation.steps.len() * system.layout.words();
             observed.push((state, observation));
         }
         observed
