@@ -66,6 +66,8 @@ pub(crate) mod brief_searches {
 pub(crate) mod joint_attempt {
     /// Its work.
     pub(crate) const WORK: u64 = 300_000_000;
+    /// Its work in a search that is not at [`Depth::Full`](crate::Depth::Full).
+    pub(crate) const REDUCED_WORK: u64 = 20_000_000;
     /// Its maximum number of candidates.
     pub(crate) const CANDIDATES: usize = 700;
     /// The width that clauses may always have.
@@ -88,6 +90,8 @@ pub(crate) mod long_attempts {
     pub(crate) const RESTARTS: usize = 3;
     /// The number of steps of the walks before each start, in all instances together.
     pub(crate) const LONG_WALK: usize = 60_000;
+    /// The work of these walks, which the instances share equally.
+    pub(crate) const LONG_WALK_WORK: u64 = 600_000_000;
     /// The size of the largest instances that these walks open.
     pub(crate) const LONG_WALK_SIZE: usize = 6;
 }
@@ -98,6 +102,14 @@ pub(crate) mod long_attempts {
 pub(crate) mod variants {
     /// The work of an attempt of which there are many variants.
     pub(crate) const SHORT_WORK: u64 = 10_000_000;
+    /// An attempt with narrow clauses gets one of this many parts of the joint attempt's work, and at least [`SHORT_WORK`].
+    pub(crate) const NARROW_PARTS: u64 = 4;
+    /// The work of the attempt with narrow clauses that comes before the long attempts.
+    pub(crate) const EARLY_NARROW_WORK: u64 = 20_000_000;
+    /// The work of an attempt at a deadlock.
+    pub(crate) const DEADLOCK_WORK: u64 = 50_000_000;
+    /// The same before the long attempts.
+    pub(crate) const EARLY_DEADLOCK_WORK: u64 = 1_000_000;
     /// The maximum number of candidates of such an attempt.
     pub(crate) const VARIANT_CANDIDATES: usize = 150;
     /// The maximum number of candidates of an attempt at a deadlock.

@@ -15,12 +15,14 @@ use crate::cube::Cube;
 use crate::journal::{self, Journal};
 use crate::samples::Focus;
 use crate::search::{Attempt, Caution, Ending, Search};
-use crate::tuning::joint_attempt::{CANDIDATES, WIDTH, WORK};
+use crate::tuning::joint_attempt::{CANDIDATES, REDUCED_WORK, WIDTH, WORK};
 use crate::tuning::long_attempts::{
-    GROWTH, LONG_WALK, LONG_WALK_SIZE, LONG_WORK, LONG_WRONG_CANDIDATES, MANY_WRONG_CANDIDATES, RESTARTS,
+    GROWTH, LONG_WALK, LONG_WALK_SIZE, LONG_WALK_WORK, LONG_WORK, LONG_WRONG_CANDIDATES,
+    MANY_WRONG_CANDIDATES, RESTARTS,
 };
 use crate::tuning::variants::{
-    DEADLOCK_CANDIDATES, MAX_ABSTRACT_SAMPLES, SHORT_WORK, VARIANT_CANDIDATES, VARIANTS_WORK,
+    DEADLOCK_CANDIDATES, DEADLOCK_WORK, EARLY_DEADLOCK_WORK, EARLY_NARROW_WORK, MAX_ABSTRACT_SAMPLES,
+    NARROW_PARTS, SHORT_WORK, VARIANT_CANDIDATES, VARIANTS_WORK,
 };
 use crate::{Depth, Obstacle, witnesses};
 
@@ -207,7 +209,7 @@ impl Backward {
         let usual = Attempt {
             witnesses: blockers(search, &invariants, &[])?,
             max_candidates: CANDIDATES,
-            max_work: if self.is_short { 2 * SHORT_WORK } else { WORK },
+            max_work: if self.is_short { REDUCED_WORK } else { WORK },
             max_width: max_width(search, &positions)?,
             ..Attempt::default()
         };
@@ -249,15 +251,15 @@ impl Backward {
                 }]
             }
             Stage::Narrow(max_width) => {
-                let max_work = SHORT_WORK.max(usual.max_work / 4);
+                let max_work = SHORT_WORK.max(usual.max_work / NARROW_PARTS);
                 vec![Attempt { max_width, is_bounded: true, max_work, ..usual }]
             }
             Stage::EarlyNarrow => {
-                vec![Attempt { max_width: 2, is_bounded: true, max_work: 2 * SHORT_WORK, ..usual }]
+                vec![Attempt { max_width: 2, is_bounded: true, max_work: EARLY_NARROW_WORK, ..usual }]
             }
             Stage::Witness => self.witness_attempts(search, &usual)?,
             Stage::Deadlock | Stage::EarlyDeadlock => {
-                let max_work = if stage == Stage::Deadlock { 5 * SHORT_WORK } else { SHORT_WORK / 10 };
+                let max_work = if stage == Stage::Deadlock { DEADLOCK_WORK } else { EARLY_DEADLOCK_WORK };
                 self.deadlock_attempts(search, &invariants, &Attempt { max_work, ..usual })?
             }
         };
@@ -281,7 +283,7 @@ impl Backward {
         let weights = samples.instances.iter().map(|instance| instance.size().pow(2).max(1)).collect_vec();
         let steps = LONG_WALK * weights[instance] / weights.iter().sum::<usize>();
 
-        effort.allow(2 * WORK / count as u64);
+        effort.allow(LONG_WALK_WORK / count as u64);
         let focus = Focus::Outliers(&self.candidates);
         samples.instances[instance].explore(samples.translation, steps, focus, &mut samples.random, effort)
     }
