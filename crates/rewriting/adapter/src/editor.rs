@@ -312,6 +312,7 @@ impl<'a> Indexer<'a> {
                 fairness.items.iter().flat_map(|item| &item.members).for_each(|item| self.transitions(item))
             }
         }
+
         for hint in item.hints() {
             self.first_declared(&[DEFINITION, LIVENESS], hint);
         }
@@ -352,6 +353,7 @@ impl<'a> Indexer<'a> {
         let parent = component.name.text.as_str();
         self.builder.declare(TYPE, "", &component.name, component.span);
         self.owner = parent;
+
         for item in &component.items {
             let (from, port, to, span) = match item {
                 ComponentItem::Variables(variables) => {

@@ -299,6 +299,7 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
     let more = 1_100;
     let third = many * more;
     let all = (prefix + many + third + 1) as usize;
+
     for (weight, threads) in [(1, 1), (1, 4), (1_000, 1), (1_000, 4)] {
         let system = Burst { prefix, many, more, weight };
         let far = Burst::THIRD + 700 * more;
@@ -322,6 +323,7 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
         assert_eq!(trace[prefix as usize..], [(Some(700), [Burst::SECOND + 700]), (Some(6), [far + 6])]);
         assert_eq!(found.goals[1].first, Some((prefix as usize + 2, [Burst::END])));
     }
+
     for max_states in [all - 1, (1 << 20) + 1] {
         let run = |weight, threads| {
             let options = Options { threads, max_states, ..Options::default() };

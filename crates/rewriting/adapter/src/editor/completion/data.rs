@@ -28,12 +28,14 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
     for (position, &token) in tokens.iter().enumerate() {
         scope.read(environment, &tokens[..position], token, cursor.is_name(token));
     }
+
     let is_header = tokens.first() == Some(&"action") && !tokens.contains(&"when") && !tokens.contains(&"{");
     let last = cursor.back(0);
     let is_after_name = cursor.is_name(cursor.back(0));
     let is_complete = is_after_name && !PREFIXES.contains(&last)
         || matches!(last, ")" | "]" | "?")
         || last.starts_with(|first: char| first.is_ascii_digit());
+
     match (scope.mode, last) {
         (Mode::Type, "in") => {
             cursor.keywords(&["other"]);

@@ -287,6 +287,7 @@ fn read_large_texts() {
         "var a[",
         "system many P[a = ",
     ];
+
     for prefix in every(
         2,
         1,
@@ -328,6 +329,7 @@ fn read_large_texts() {
             parse(&format!("{prefix}{}", pattern.repeat(count(2_000, 10_000) as usize)));
         }
     }
+
     for pattern in every(4, 1, patterns) {
         let text = pattern.repeat(count(10_000, 50_000) as usize / pattern.len());
         let parsed = parse(&text);

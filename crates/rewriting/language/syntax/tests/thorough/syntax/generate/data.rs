@@ -175,6 +175,7 @@ pub(super) fn expression() -> BoxedStrategy<Expression> {
         2 => count_term().prop_map(|term| node(Kind::Count(term))),
         1 => formula.prop_map(|formula| node(Kind::Formula(Box::new(formula)))),
     ];
+
     leaf.prop_recursive(4, 24, 3, |inner| {
         let all = |least| vec(inner.clone(), least..4);
         let boxed = |least| inner.clone().prop_map(move |operand| Box::new(at(least, operand)));
