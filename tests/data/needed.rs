@@ -15,7 +15,7 @@ use serde_json::Value;
 use super::harness::{Test, functions};
 
 /// The values of `--skip` that have no case. This list may only shrink.
-const WITHOUT_CASE: [&str; 10] = [
+const WITHOUT_CASE: [&str; 9] = [
     // It runs only on request.
     "mona",
     "recurrent-sets/control",
@@ -25,7 +25,6 @@ const WITHOUT_CASE: [&str; 10] = [
     "sets/at-most:2",
     "sets/control",
     "sets/exactly:2",
-    "sets/mutex",
     "sets/siphon",
 ];
 
