@@ -1,8 +1,8 @@
-//! The scheduler: methods take turns in the order of a table, each with a limit on its work.
+//! The scheduler for fixed sizes: methods take turns in the order of a table, each with a limit on its work.
 //!
 //! The limits count work and not time, so the same input always gives the same result. The tables are next to their
-//! methods: in `check::strategy` for one finite system, in `paramcheck_checker::counting` for `explore`, and in
-//! `paramcheck_rewriting_strategy::methods` for all sizes.
+//! methods: in `check::strategy` for one finite system, and in `paramcheck_checker::counting` for `explore`. The
+//! methods for all sizes have their own scheduler, `paramcheck_rewriting_strategy::schedule`.
 
 use std::ops::ControlFlow;
 
