@@ -17,7 +17,8 @@ const MAX_COLUMNS: usize = 80;
 /// The maximum number of lines of an example.
 const MAX_LINES: usize = 80;
 /// The protocols that have more.
-const LONG: [&str; 4] = [
+const LONG: [&str; 5] = [
+    "variables/card-payment.rws",
     "variables/raft.rws",
     "variables/multi-paxos.rws",
     "variables/lamport-mutex.rws",

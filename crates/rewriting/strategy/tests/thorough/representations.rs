@@ -139,11 +139,12 @@ fn compare(text: &str) -> BTreeSet<&'static str> {
 
 #[test]
 fn both_representations_agree_on_random_models() {
-    let generators: [fn(u64) -> String; 8] = [
+    let generators: [fn(u64) -> String; 9] = [
         random::arithmetic::text,
         random::unbounded::small_text,
         random::unbounded::text,
         random::optional::small_text,
+        random::messages::small_text,
         random::idioms::text,
         random::blocks::text,
         |seed| random::queues::with_abstraction(seed)[0].clone(),

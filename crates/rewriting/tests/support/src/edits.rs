@@ -300,6 +300,10 @@ fn is_enumerable(model: &Model, domain: &Type) -> bool {
         None => name.text != "nat",
         Some(TypeBody::Alias(other)) => matches!(other, Type::Enumeration(_)) || is_enumerable(model, other),
         Some(TypeBody::Record(fields)) => fields.iter().all(|field| is_enumerable(model, &field.domain)),
+        Some(TypeBody::Variants(variants)) => {
+            let mut fields = variants.iter().flat_map(|variant| &variant.fields);
+            fields.all(|field| is_enumerable(model, &field.domain))
+        }
         Some(TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural | TypeBody::Integer) => false,
     }
 }

@@ -24,6 +24,7 @@ pub mod idioms;
 pub mod links;
 pub mod live;
 pub mod locks;
+pub mod messages;
 pub mod nets;
 pub mod optional;
 pub mod protocol;

@@ -5,6 +5,7 @@
 mod clocks;
 mod constants;
 mod dead_ends;
+mod each;
 mod harness;
 mod models;
 mod nets;
@@ -281,6 +282,40 @@ fn no_verdict_about_larger_models_with_numbers_is_refuted() {
 #[test]
 fn no_verdict_about_optional_values_is_refuted() {
     numbers(random::optional::small_text, seeds(30, 200), 6);
+}
+
+#[test]
+fn no_verdict_about_variants_and_procedures_is_refuted() {
+    numbers(random::messages::small_text, seeds(30, 1_100), 6);
+}
+
+#[test]
+fn fairness_to_each_value_agrees_with_its_definition() {
+    let cases = generate(seeds(60, 1_000), random::messages::with_fairness);
+
+    let mut decided_by_each = 0;
+    for case in &cases {
+        let _context = Context(case.seed, &case.text);
+        let plain = Case { seed: case.seed, text: case.text.replace(" each ", " ") };
+        decided_by_each += usize::from(each::compare_instances(case) != each::compare_instances(&plain));
+    }
+    assert_enough!(decided_by_each >= cases.len() / 10, "{decided_by_each}");
+
+    let rankings = Row {
+        cases,
+        prover: |case| provers::certified(case, &[each::NAME], &format!("{SEARCHES},recurrent-sets"), 1_000),
+        oracles: &[("false", |case, _| each::by_definition(case))],
+        confirm: oracles::replays,
+        minimums: &[("proofs", OneIn(10)), ("false", OneIn(10))],
+    };
+    rankings.run();
+
+    let recurrent_sets = Row {
+        prover: |case| provers::certified(case, &[each::NAME], &format!("{SEARCHES},ranking"), 200),
+        minimums: &[("proofs", OneIn(30))],
+        ..rankings
+    };
+    recurrent_sets.run();
 }
 
 #[test]

@@ -136,10 +136,13 @@ fn small_verdicts(text: &str) -> Option<Vec<CheckResult>> {
 
 #[test]
 fn a_counterexample_of_the_slice_replays_with_its_statistic() {
-    let generators: [fn(u64) -> String; 4] =
-        [random::unbounded::small_text, random::optional::small_text, random::idioms::text, |seed| {
-            random::protocol::text(seed, Fragment::Notation)
-        }];
+    let generators: [fn(u64) -> String; 5] = [
+        random::unbounded::small_text,
+        random::optional::small_text,
+        random::messages::small_text,
+        random::idioms::text,
+        |seed| random::protocol::text(seed, Fragment::Notation),
+    ];
     let mut replayed = 0;
     for (seed, generate) in seeds(15, 250).cartesian_product(generators) {
         let text = generate(seed);

@@ -1,6 +1,6 @@
 //! Forged arguments by rankings about models with unbounded types. Most are valid in every instance with bounds.
 
-use paramcheck_rewriting_certificate::check::ranking::read_set;
+use paramcheck_rewriting_certificate::check::ranking::{Extent, read_set};
 use paramcheck_rewriting_certificate::data::ranking::Measure::{Complement, Members};
 use paramcheck_rewriting_certificate::data::ranking::{Assumed, EventualClaim, Measure};
 use paramcheck_rewriting_translation::monitor::Monitor;
@@ -83,7 +83,7 @@ fn a_number_that_an_inequality_limits_gives_a_finite_set() {
         (&["k in nat", "j in nat"], "j <= k + 1 & k < LIMIT"),
         (&["k in nat", "p in P"], "k <= (if p.a then n + 1 else since)"),
     ] {
-        assert!(read_set(&monitor, &set(names, condition)).is_ok(), "{condition}");
+        assert!(read_set(&monitor, &set(names, condition), Extent::Finite).is_ok(), "{condition}");
     }
 }
 
@@ -171,4 +171,57 @@ fn there_is_no_induction_with_a_quantified_number() {
     let mut monitor = Monitor::all(&protocol, goal(&protocol)).unwrap().remove(0);
     let assumed = monitor.assume("it", goal(&protocol), Some(true));
     assert_rejected(assumed.map_err(str::to_owned), "values other than components");
+}
+
+/// Checks the lemma that the action 1, `serve(j: nat)`, becomes disabled for the values that satisfy `condition`.
+fn served(items: &str, condition: &str, by: Assumed) -> Result<(), String> {
+    let claim = EventualClaim::Disabled { action: 1, set: set(&["j in nat"], condition), by };
+    match argue(items, &[lemma(claim)]) {
+        // That obligation comes after those of the lemma, and needs a witness for `j`.
+        Err(reason) if reason.starts_with("a helpful action is enabled") => Ok(()),
+        result => result,
+    }
+}
+
+#[test]
+fn fairness_to_each_value_is_no_fairness_to_the_whole_action() {
+    let items = |step: &str, fairness: &str| {
+        format!(
+            "var n: nat = 0; action step() {{ {step} }} action serve(j: nat) when j == n {{ done := true; }} {fairness};"
+        )
+    };
+    let whole = [disabled(1, "true", Assumed::Weak)];
+    served(&items("x := !x;", "fair weak each serve"), "j == n", Assumed::Weak).unwrap();
+
+    let moving = items("n += 1;", "fair weak each serve");
+    assert_rejected(argue(&moving, &whole), "the components of");
+    assert_rejected(served(&moving, "true", Assumed::Weak), "lemma 0 for `step`");
+    assert_rejected(
+        served(&items("x := !x;", "fair weak serve"), "j == n", Assumed::Weak),
+        "the components of",
+    );
+}
+
+#[test]
+fn only_a_member_of_the_set_must_end_the_wait() {
+    let items =
+        "var n: nat = any; action step() { x := !x; } action serve(j: nat) { if j == n { done := true; } }
+        fair weak each serve;";
+    served(items, "j == n", Assumed::Weak).unwrap();
+    assert_rejected(served(items, "j >= n", Assumed::Weak), "lemma 0 for `serve`");
+}
+
+/// Every job is offered once and then withdrawn, so none is enabled infinitely often.
+#[test]
+fn strong_fairness_to_each_value_needs_a_finite_set_that_does_not_grow() {
+    let items = |step: &str| {
+        format!(
+            "var n: nat = any; action step() {{ {step} }} action serve(j: nat) when j == n {{ done := true; }}
+             fair strong each serve;"
+        )
+    };
+    served(&items("x := !x;"), "j <= n", Assumed::Strong).unwrap();
+
+    assert_rejected(served(&items("n += 1;"), "j <= n", Assumed::Strong), "lemma 0 for `step`");
+    assert_rejected(served(&items("n += 1;"), "true", Assumed::Strong), "infinitely many values");
 }

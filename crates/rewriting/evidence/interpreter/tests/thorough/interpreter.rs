@@ -81,6 +81,13 @@ fn random_optional_values_keep_their_meaning() {
 }
 
 #[test]
+fn random_variants_and_procedures_keep_their_meaning() {
+    let texts = seeds(150, 1_500).map(|seed| (seed, random::messages::text(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 60, "{compared}");
+}
+
+#[test]
 fn random_arithmetic_keeps_its_meaning() {
     let texts = seeds(60, 1_100).map(|seed| (seed, random::arithmetic::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();

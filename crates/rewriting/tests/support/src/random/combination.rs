@@ -169,3 +169,18 @@ pub(super) fn expand(grammar: &Grammar, template: &str, depth: usize, random: &m
     }
     text
 }
+
+/// Appends those of `declarations` that `text` uses.
+pub(super) fn declare(
+    grammar: &Grammar,
+    declarations: &[(&str, &str)],
+    text: &mut String,
+    random: &mut Random,
+) {
+    for (name, declaration) in declarations {
+        if text.split(|letter: char| !letter.is_alphabetic()).any(|word| word == *name) {
+            *text += &expand(grammar, declaration, 1, random);
+            *text += "\n";
+        }
+    }
+}

@@ -1,7 +1,7 @@
 //! Generates small models with optional values, and with equations between values of all types.
 
 use super::Random;
-use super::combination::{Grammar, expand};
+use super::combination::{Grammar, declare, expand};
 
 /// The declarations, each with the name whose use requires it. One may use the names of later ones.
 const DECLARATIONS: [(&str, &str); 18] = [
@@ -242,14 +242,4 @@ fn model(grammar: &Grammar, items: &str, random: &mut Random) -> String {
     text += "component A {\n";
     declare(grammar, &FIELDS, &mut text, random);
     text + "}\n"
-}
-
-/// Appends those of `declarations` that `text` uses.
-fn declare(grammar: &Grammar, declarations: &[(&str, &str)], text: &mut String, random: &mut Random) {
-    for (name, declaration) in declarations {
-        if text.split(|letter: char| !letter.is_alphabetic()).any(|word| word == *name) {
-            *text += &expand(grammar, declaration, 1, random);
-            *text += "\n";
-        }
-    }
 }

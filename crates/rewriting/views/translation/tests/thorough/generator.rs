@@ -20,7 +20,7 @@ use paramcheck_rewriting_syntax::ast::{
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, Limit, protocol};
-use paramcheck_rewriting_test_support::random::{arithmetic, idioms, optional, unbounded};
+use paramcheck_rewriting_test_support::random::{arithmetic, idioms, messages, optional, unbounded};
 use paramcheck_rewriting_test_support::validation::validate;
 use paramcheck_rewriting_translation::expansion::{Expansion, LiveExpansion, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
@@ -45,7 +45,7 @@ macro_rules! kinds {
 
 kinds! {
     Item: Component Rule Link Critical Liveness Response Fairness System Shape Constant Definition Type
-        Variables Action Initial Safety Final Parameters Assumption;
+        Variables Action Initial Safety Final Parameters Assumption Procedure;
     ComponentItem: States Init Final Transition Guard Variables;
     StateSet: All Names;
     ComponentFormula: Wsks Arrangement;
@@ -58,14 +58,14 @@ kinds! {
     Relation: Side Above Below Within Meets Closure;
     WsksFormula: Constant Atom Structural Not And Or Implies Iff Quantified;
     Kind: Number Name Field Index Call Closure Count Formula Parenthesized Not Negative And Or Binary In If Quantified
-        Size Aggregate Set Record Filter Sequence;
+        Size Aggregate Set Record Filter Sequence Variant Is Let;
     Operator: Implies Iff Compare Related Arithmetic;
     Arithmetic: Add Subtract Multiply Divide Modulo;
     Aggregate: Count Sum;
     Quantifier: Forall Exists;
-    Type: Named Range Enumeration Set Members Sequence Below Optional;
-    TypeBody: Opaque Ordered Alias Record Natural Integer;
-    StatementKind: Assign Let If For Update Assert;
+    Type: Named Range Enumeration Set Members Sequence Below Optional Variant;
+    TypeBody: Opaque Ordered Alias Record Natural Integer Variants;
+    StatementKind: Assign Let If For Update Assert Call;
     SafetyKind: Error Invariant;
     Topology: Clique Line Ring Star Tree;
 }
@@ -208,6 +208,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
             idioms::text(seed),
             unbounded::text(seed),
             arithmetic::text(seed),
+            messages::text(seed),
         ] {
             parse(&text).model.items.iter().for_each(|item| seen.item(item));
         }
@@ -233,7 +234,12 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
 fn the_translations_of_idioms_and_unbounded_types_are_valid() {
     let mut validated = 0;
     for seed in seeds(6, 25) {
-        for text in [idioms::text(seed), unbounded::text(seed), optional::small_text(seed)] {
+        for text in [
+            idioms::text(seed),
+            unbounded::text(seed),
+            optional::small_text(seed),
+            messages::small_text(seed),
+        ] {
             let Some(protocol) = load(&text).protocol else { continue };
             let _context = Context(seed, &text);
             validate(&protocol, &mut Random::new(seed), 2_000);
