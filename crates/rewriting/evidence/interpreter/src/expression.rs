@@ -462,7 +462,7 @@ impl<'a, 's> Scope<'a, 's> {
     ) -> Outcome<()> {
         let Some((name, rest)) = names.split_first() else { return each(self) };
         for value in range {
-            if is_other && self.is_denoted(value.component()?)? {
+            if is_other && self.is_denoted(value)? {
                 continue;
             }
             self.bind(text(name), value.clone());
@@ -473,8 +473,22 @@ impl<'a, 's> Scope<'a, 's> {
         Ok(())
     }
 
-    /// Whether `other` skips a component.
-    fn is_denoted(&self, component: usize) -> Outcome<bool> {
+    /// Whether `other` skips a component or a variant.
+    fn is_denoted(&self, value: &Value<'a>) -> Outcome<bool> {
+        if matches!(value, Value::Variant(..)) {
+            return any(&self.bindings, |binding| match &binding.role {
+                Role::Let => Ok(false),
+                Role::Argument(Type::Optional(content)) if !matches!(**content, Type::Variants(_)) => {
+                    Ok(false)
+                }
+                Role::Chosen | Role::Argument(Type::Variants(_) | Type::Optional(_)) => {
+                    Ok(binding.value.clone()? == *value)
+                }
+                Role::Argument(_) => Ok(false),
+            });
+        }
+
+        let component = value.component()?;
         if self.owner == Some(component) {
             return Ok(true);
         }

@@ -245,20 +245,20 @@ impl Scope<'_> {
 
     /// Returns the names whose values `other` excludes from `ty`.
     fn skipped(&self, ty: &DataType) -> Vec<&Binding> {
-        let is_reference =
-            |declared: &DataType| ty.component().is_some() && declared.component() == ty.component();
-        self.outer_names()
-            .filter(|outer| outer.declared.content() == ty || is_reference(&outer.declared))
-            .collect()
+        self.outer_names().filter(|outer| is_alike(outer.declared.content(), ty)).collect()
     }
 
     /// Rejects `other` if an outer name is a record with a field of type `ty`, which it may or may not be meant to skip.
     fn check_other(&self, binder: &Binder, ty: &DataType) -> Lowering<()> {
         let mut fields = Vec::new();
         for outer in self.outer_names() {
-            for (path, leaf) in outer.declared.leaves() {
-                let is_alike = leaf == ty || ty.component().is_some() && leaf.component() == ty.component();
-                if is_alike && !path.is_empty() && !path.ends_with(FLAG) {
+            let mut parts = outer.declared.leaves();
+            for (position, variant) in outer.declared.variants() {
+                parts[position].1 = variant;
+            }
+
+            for (path, part) in parts {
+                if is_alike(part, ty) && !path.is_empty() && !path.ends_with(FLAG) {
                     fields.push(format!("{}{path}", outer.name.text));
                 }
             }
@@ -346,5 +346,14 @@ impl Scope<'_> {
             body = Expr::quantified(quantifier, local, Expr::condition(kind, written.span), span);
         }
         Ok(self.decided(body))
+    }
+}
+
+/// Whether `other` skips a value of the type `outer` among those of `ty`. References may differ in `none`, and variants
+/// in which of one declaration they allow.
+fn is_alike(outer: &DataType, ty: &DataType) -> bool {
+    match (outer, ty) {
+        (DataType::Variant(outer), DataType::Variant(ty)) => outer.declared == ty.declared,
+        _ => outer == ty || ty.component().is_some() && outer.component() == ty.component(),
     }
 }
