@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
 use paramcheck_rewriting_protocol::model::{self, Domain, FLAG, Initial, NONE};
+use paramcheck_rewriting_protocol::semantics::UNIT;
 use paramcheck_rewriting_rules::rule::Atom;
 use paramcheck_rewriting_syntax::ast::data::Shape;
 use paramcheck_rewriting_unfolding::net::ComponentId;
@@ -349,7 +350,19 @@ impl<'a> Decoder<'a> {
             | Layout::Variants(_)
             | Layout::Members(..)
             | Layout::Tables { .. } => {}
-            Layout::Variant { fields, .. } => {
+            Layout::Variant { tag, ty, fields } => {
+                // A used reference is never `none`. If its type is empty, no value has this variant.
+                for slot in fields.iter().flat_map(|(_, field)| field.slots()) {
+                    if !ty.contains(&self.stored(layout, state)) {
+                        state[slot] = self.some_value(slot);
+                    }
+                }
+                for other in self.instance.values(self.instance.slot_type(*tag)) {
+                    if !ty.contains(&self.stored(layout, state)) {
+                        state[*tag] = other;
+                    }
+                }
+
                 let Value::Variant(_, used) = self.stored(layout, state) else {
                     unreachable!("a tag names a variant")
                 };
@@ -378,6 +391,13 @@ impl<'a> Decoder<'a> {
                 cells[valid..].iter().flat_map(Layout::slots).for_each(|slot| self.reset(slot, state));
             }
         }
+    }
+
+    /// Returns a value of a slot that is `none` only if it has no other.
+    fn some_value(&self, slot: SlotId) -> i64 {
+        let ty = self.instance.slot_type(slot);
+        let mut values = self.instance.values(ty).chain(ty.sort().map(|_| UNIT));
+        values.find(|value| !ty.is_optional || *value != NONE).unwrap_or(NONE)
     }
 
     fn reset(&self, slot: SlotId, state: &mut instance::State) {

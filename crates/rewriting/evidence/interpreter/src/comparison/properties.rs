@@ -38,8 +38,12 @@ impl<'a> Pair<'a> {
                     scope.margin = 0;
                 }
                 let written = scope.requirements(name)?;
-                if written.keys().flatten().any(|value| matches!(value, Value::Record(_))) {
-                    return Err(Halt::Undefined(format!("`{name}` (about records)")).into());
+                if written
+                    .keys()
+                    .flatten()
+                    .any(|value| matches!(value, Value::Record(_) | Value::Variant(..)))
+                {
+                    return Err(Halt::Undefined(format!("`{name}` (about records or variants)")).into());
                 }
 
                 // The values that the quantifier skips may remain, if nothing is required of them.
