@@ -118,7 +118,7 @@ fn empty_cells(protocol: &Protocol) -> Vec<Expr> {
     for (&length, elements) in &protocol.names.notation.sequences {
         for (&cell, declared) in elements.cells.iter().zip_eq(elements.ty.scalars()) {
             let variable = &protocol.variables[cell];
-            if variable.ty == *declared || protocol.enclosing_flag(cell).is_some() {
+            if variable.ty == *declared || protocol.enclosing_value(cell).is_some() {
                 continue;
             }
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, State, component};
 use paramcheck_rewriting_protocol::model::{
@@ -18,7 +19,7 @@ use crate::tuning::features::{MAX_FEATURES, MAX_TERMS};
 /// A value that depends on a state and on the names.
 #[derive(Clone)]
 pub(super) struct Term {
-    /// A name, a constant, or a read whose operands are such.
+    /// A name, a constant, a read whose operands are such, or the test that such a read has some variant.
     expression: Expr,
     text: String,
 }
@@ -43,6 +44,9 @@ fn value(term: &Expr, instance: &Instance<'_>, names: &[i64], state: &State) -> 
             let owner = if place.owner.is_some() { operands.next().and_then(component) } else { None };
             let slot = instance.slot(place.variable, owner, &operands.collect_vec());
             state[slot.expect("the operands are in their types")]
+        }
+        ExprKind::Compare(Comparison::Equal, sides) => {
+            (value(&sides[0], instance, names, state) == value(&sides[1], instance, names, state)).into()
         }
         _ => unreachable!("a term has no other form"),
     }
@@ -155,7 +159,16 @@ fn terms(
             continue;
         }
 
-        terms.extend(reads(protocol, id, &bare, &mut BTreeSet::new()));
+        for read in reads(protocol, id, &bare, &mut BTreeSet::new()) {
+            // The language can test a tag, but has no name for it.
+            if protocol.is_tag(id) {
+                for tag in constants(&read.ty) {
+                    terms.push(build::equal(read.clone(), build::constant(tag, &read.ty)));
+                }
+            } else {
+                terms.push(read);
+            }
+        }
     }
 
     let mut printer = Printer::new(protocol, names);
