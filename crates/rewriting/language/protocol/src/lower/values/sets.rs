@@ -438,7 +438,12 @@ impl<'a> Scope<'a> {
             }
             _ => {
                 let cases = self.by_cases(target.span, |scope| {
-                    let (candidate, locals) = scope.candidate(member, target.span)?;
+                    let (candidate, mut locals) = scope.candidate(member, target.span)?;
+                    // A later read of the set needs each name of a loop in the assigned place.
+                    if matches!(&candidate, Value::Variant(known) if known.cases().all(|case| case.fields.is_empty())) {
+                        locals.clear();
+                    }
+
                     let is_member = scope.contains(source, &candidate, target.span)?;
                     let assignments = scope.change_member(target, change, &candidate)?;
                     Ok(scope.decided_block(vec![loops(
