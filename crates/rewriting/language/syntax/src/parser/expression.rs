@@ -359,7 +359,13 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
 
 /// Parses `x = e: body`, after `let`.
 fn local_definition(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
-    let (rest, value) = climb(input.advance().advance(), Level::Arrow, depth)?;
+    // In `let x = a in x == b`, as TLA+ has it, the value seems to be a chain of comparisons.
+    let with_syntax = |_, diagnostic: Diagnostic| {
+        if diagnostic.code == &codes::WRONG_COMPARISON { diagnostic.help(hints::LET) } else { diagnostic }
+    };
+    let parsed = climb(input.advance().advance(), Level::Arrow, depth);
+    let (rest, value) = parsed.map_err(|error| error.map(|error| error.amended(with_syntax)))?;
+
     let (rest, _) = symbol(Symbol::Colon, "`:` before the body of `let`").parse(rest)?;
     let (rest, body) = climb(rest, Level::Arrow, depth)?;
     Ok((rest, Kind::Let(input.ident(), Box::new([value, body]))))

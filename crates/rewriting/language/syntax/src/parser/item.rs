@@ -38,7 +38,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         }
         TokenKind::Keyword(Keyword::System) => with_hint(input, system.map(Item::System).parse(input)),
 
-        TokenKind::Name if is_component_with_other_word(input) => {
+        TokenKind::Name if is_component_with_other_word(input) && !input.at_word("def") => {
             input.report(unknown(input, "item", &["component"]));
             component_after(input.peek().span, input.advance())
         }

@@ -717,7 +717,8 @@ impl<'a> Scope<'a> {
     ) -> Lowering<T> {
         if self.expanding.contains(&body) {
             let message = format!("`{}` is defined in terms of itself", name.text);
-            let help = "a definition is expanded where it is used; for a chain of links, write `next+(x, y)`";
+            let help = "a `def` is expanded where it is used; to repeat statements, use `for`, and for a chain of links, \
+                write `next+(x, y)`";
             return Err(Diagnostic::new(&codes::RECURSIVE, message, name.span, "").help(help));
         }
 

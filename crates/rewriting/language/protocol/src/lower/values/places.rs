@@ -408,7 +408,11 @@ impl<'a> Scope<'a> {
                 })),
             )),
             (None, Some((Global::Variable(shared), _))) => Ok((*shared, None)),
-            _ if self.is_declared(&name.text) => Err(not_a_variable(name.span)),
+            _ if self.is_declared(&name.text) => {
+                let help =
+                    "only variables can be assigned or indexed, and not a parameter, a `let` or a constant";
+                Err(not_a_variable(name.span).help(help))
+            }
             _ => Err(self.unknown(name)),
         }
     }
