@@ -35,7 +35,7 @@ pub struct Printer<'a> {
     pub translation: &'a Translation<'a>,
     /// The theory, with its witness variables.
     pub theory: &'a Theory,
-    /// The tests of optional values that hold wherever the text is evaluated.
+    /// The tests of optional values and of variants that hold wherever the text is evaluated.
     present: &'a [String],
 }
 
@@ -93,6 +93,11 @@ fn intervals(place: &str, source: &Source, mask: Mask) -> String {
         }
     });
     runs.exactly_one().unwrap_or_else(|runs| format!("({})", joined(runs, " | ", "false")))
+}
+
+/// Returns those of `all` values that are in `mask`.
+fn selected(all: &[String], mask: Mask) -> Vec<&str> {
+    (0..all.len()).filter(|bit| mask >> bit & 1 == 1).map(|bit| all[bit].as_str()).collect()
 }
 
 /// Returns the numbers for printed invariants whose names differ from those of these properties.
@@ -378,11 +383,8 @@ impl<'a> Printer<'a> {
                         intervals(&place, source, !values.bits()),
                     ),
                     _ if self.translation.protocol.is_tag(source.variable) => {
-                        let among = |mask: Mask| {
-                            let bits = (0..all.len()).filter(|bit| mask >> bit & 1 == 1);
-                            let variants = bits.map(|bit| all[bit].as_str()).collect_vec();
-                            self.stored(atom, names).is_among(&variants, self.present)
-                        };
+                        let among =
+                            |mask| self.stored(atom, names).is_among(&selected(all, mask), self.present);
                         Text::new(among(values.bits()), among(!values.bits()))
                     }
                     Domain::Bool if let Some(optional) = place.strip_suffix(" != none") => {

@@ -1,12 +1,13 @@
-//! Finds the optional values that are present in all states of a cube, so that their contents can be written plainly.
+//! Finds the optional values that are present in all states of a cube, and the known variants, so that their contents can be written plainly.
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::formula::{Atom, NONE, TRUE, Values};
+use paramcheck_rewriting_logic::theory::Range;
 
-use super::Printer;
+use super::{Printer, selected};
 
-/// A cube as the conjunction of some tests for `none`, and of its other literals.
+/// A cube as the conjunction of some tests for `none` or for a variant, and of its other literals.
 pub(super) struct Presence {
     /// The tests. Each may rely on the earlier ones.
     pub(super) tests: Vec<String>,
@@ -35,9 +36,31 @@ impl Printer<'_> {
                     continue;
                 }
             }
+            if let Some(test) = self.variant_test(atom, values, &names, &tests)
+                && needed.contains(&test)
+            {
+                tests.push(test);
+                continue;
+            }
             rest.literals.push((atom.clone(), values.clone()));
         }
         Presence { tests: tests.into_iter().unique().collect(), rest }
+    }
+
+    /// Writes a literal about a tag, where the `known` tests hold.
+    fn variant_test(
+        &self,
+        atom: &Atom,
+        values: &Values,
+        names: &[String],
+        known: &[String],
+    ) -> Option<String> {
+        let source = self.translation.sources.get(&atom.field)?;
+        let Range::Finite(all) = &self.theory.fields[atom.field].range else { return None };
+        if !self.translation.protocol.is_tag(source.variable) {
+            return None;
+        }
+        Some(self.stored(atom, names).is_among(&selected(all, values.bits()), known))
     }
 
     /// Whether a reference is a required field of a record that is known to be present.
