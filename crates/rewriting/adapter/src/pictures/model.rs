@@ -13,7 +13,7 @@ use paramcheck_picture::automata::{Automaton, INTERNAL, Transition};
 use paramcheck_picture::font::MAX_NAME;
 use paramcheck_picture::{automata, key};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::{Arrow, CHOICE, FLAG, Initial, Local, Protocol};
+use paramcheck_rewriting_protocol::model::{ActionId, Arrow, Initial, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
 use paramcheck_rewriting_rules::component::TypeId;
@@ -69,9 +69,10 @@ pub(crate) fn draw(
         _ => {
             automata::check_name(picture)?;
             let protocol = &*model.protocol;
-            let actions = protocol.actions.iter().filter(|action| action.arrow.is_none());
-            let actions = actions
-                .map(|action| format!("{}({})", action.name, parameters(protocol, &action.parameters)));
+            let actions = written_actions(protocol).filter(|id| protocol.actions[*id].arrow.is_none());
+            let actions = actions.map(|id| {
+                format!("{}({})", protocol.actions[id].name, protocol.written_parameters(id).join(", "))
+            });
             let lists = [
                 (pictures::SHARED, declarations(protocol, None).collect_vec()),
                 ("actions", actions.collect()),
@@ -122,18 +123,9 @@ fn draw_net(
     pictures::draw_scene(picture, model, Some(scene), error.as_ref(), about, budget)
 }
 
-fn parameters(protocol: &Protocol, parameters: &[Local]) -> String {
-    let mut texts = Vec::new();
-    let mut optional = Vec::new();
-    for Local { name, ty, .. } in parameters.iter().filter(|parameter| parameter.name != CHOICE) {
-        if let Some(flagged) = name.strip_suffix(FLAG) {
-            optional.push(flagged);
-            continue;
-        }
-        let mark = if optional.contains(&name.as_str()) { "?" } else { "" };
-        texts.push(format!("{name}: {}{mark}", protocol.type_name(ty)));
-    }
-    texts.join(", ")
+/// Returns the first case of each action or internal transition.
+fn written_actions(protocol: &Protocol) -> impl Iterator<Item = ActionId> {
+    protocol.actions.indices().filter(|id| protocol.cases(*id).next() == Some(*id))
 }
 
 /// The declarations of the variables of a component type, or of the shared variables.
@@ -166,9 +158,9 @@ fn automaton(model: &RewritingModel, id: TypeId, is_unabridged: bool) -> Automat
         };
         automaton.initial = states.values.iter().positions(is_initial).collect();
     }
-    let internal = protocol.actions.iter().filter_map(|action| {
-        let arrow = action.arrow.as_ref()?;
-        let others = parameters(protocol, action.parameters.get(1..)?);
+    let internal = written_actions(protocol).filter_map(|id| {
+        let arrow = protocol.actions[id].arrow.as_ref()?;
+        let others = protocol.written_parameters(id).iter().skip(1).join(", ");
         Some((arrow, (!others.is_empty()).then(|| format!("with {others}"))))
     });
     let ports = protocol

@@ -163,7 +163,9 @@ impl Explainer<'_> {
             let text = "the instance has too many steps to list every wait".to_owned();
             waits.push(Wait { text, ..Wait::default() });
         }
-        Ok(waits)
+
+        // The cases of one action often wait for the same thing.
+        Ok(waits.into_iter().unique_by(|wait| wait.text.clone()).collect())
     }
 
     /// Removes the ways that make a resource seem to wait for a component that only wants it.

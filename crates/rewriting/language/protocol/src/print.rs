@@ -5,7 +5,7 @@ pub mod expression;
 use itertools::Itertools;
 use paramcheck_text::list::list_items;
 
-use crate::model::notation::{DataType, Elements, field_named};
+use crate::model::notation::{DataType, Elements, Parameter, field_named};
 use crate::model::variants::{Flat, VariantType};
 use crate::model::{ActionId, Domain, FLAG, Local, NONE, Protocol, Type, VariableId};
 
@@ -369,6 +369,14 @@ impl Protocol {
         format!("{name}({})", written.iter().map(|(_, text)| text).join(", "))
     }
 
+    /// Returns the parameters of an action as they are declared, as in `m: Msg`. Those of a transition begin with `self`.
+    pub fn written_parameters(&self, id: ActionId) -> Vec<String> {
+        let written = self.names.notation.parameters.get(&id).into_iter().flatten();
+        written
+            .map(|Parameter { name, declared, .. }| format!("{name}: {}", self.data_type_name(declared)))
+            .collect()
+    }
+
     /// Returns a text for each parameter of an action: its value if all steps have the same, and otherwise `_`.
     pub fn fixed_arguments(&self, id: ActionId) -> Vec<String> {
         let fixed = self.names.notation.arguments.get(&id);
@@ -389,7 +397,7 @@ impl Protocol {
     pub fn parameter_variants(&self, action: ActionId) -> Vec<(usize, &str)> {
         let mut variants = Vec::new();
         let mut position = 0;
-        for (_, flat) in self.names.notation.parameters.get(&action).into_iter().flatten() {
+        for Parameter { flat, .. } in self.names.notation.parameters.get(&action).into_iter().flatten() {
             variants.extend(flat.variant.as_deref().map(|variant| (position, variant)));
             position += flat.ty.leaves().len();
         }
@@ -401,9 +409,10 @@ impl Protocol {
         let mut arguments = arguments.into_iter();
         let lowered = &self.actions[action].parameters;
         match self.names.notation.parameters.get(&action) {
-            Some(written) if arguments.len() == lowered.len() => {
-                written.iter().map(|(name, ty)| (name.as_str(), ty.text(&mut arguments))).collect()
-            }
+            Some(written) if arguments.len() == lowered.len() => written
+                .iter()
+                .map(|Parameter { name, flat, .. }| (name.as_str(), flat.text(&mut arguments)))
+                .collect(),
             _ => lowered.iter().map(|parameter| parameter.name.as_str()).zip(arguments).collect(),
         }
     }

@@ -42,8 +42,7 @@ use crate::lower::values::sequences;
 use crate::lower::values::value::{Value, compatible_field, field_values};
 use crate::lower::values::variants::check_choice;
 use crate::model::names::Global;
-use crate::model::notation::DataType;
-use crate::model::variants::Flat;
+use crate::model::notation::{DataType, Parameter};
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, ExprOrigin, Initial, Local, Override, PortTransition,
     Protocol, Safety, SafetyKind, Statement, States, Type, VariableId, build,
@@ -780,13 +779,21 @@ impl<'a> Lowerer<'a> {
     }
 }
 
-/// Returns the names and the lowered types of the parameters in scope.
-fn signature(scope: &Scope<'_>) -> Vec<(String, Flat)> {
-    let flat = |value: &Value| match value {
-        Value::Variant(known) => known.ty().flat(known.cases().next().expect("a case has one variant")),
-        other => other.ty().into(),
-    };
-    scope.bindings.iter().map(|binding| (binding.name.text.clone(), flat(&binding.value))).collect()
+/// Returns the parameters in scope.
+fn signature(scope: &Scope<'_>) -> Vec<Parameter> {
+    let mut parameters = Vec::new();
+    for binding in &scope.bindings {
+        let flat = match &binding.value {
+            Value::Variant(known) => known.ty().flat(known.cases().next().expect("a case has one variant")),
+            other => other.ty().into(),
+        };
+        parameters.push(Parameter {
+            name: binding.name.text.clone(),
+            declared: binding.declared.clone(),
+            flat,
+        });
+    }
+    parameters
 }
 
 /// Lowers the guard and the block of a step, and adds the parameters that the block needs. `initialized` is the protocol

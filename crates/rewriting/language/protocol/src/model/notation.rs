@@ -32,6 +32,15 @@ pub(crate) enum DataType {
 /// The type of the flag of an optional value.
 static FLAG_TYPE: DataType = DataType::Scalar(Type::BOOL);
 
+/// A written parameter of an action. It becomes one lowered parameter for each leaf of `flat`.
+#[derive(Clone, Debug)]
+pub(crate) struct Parameter {
+    pub(crate) name: String,
+    pub(crate) declared: DataType,
+    /// Its type in this case of the action.
+    pub(crate) flat: Flat,
+}
+
 /// The origin of the variables and the parameters of a protocol. It does not affect their meaning.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notation {
@@ -44,8 +53,8 @@ pub(crate) struct Notation {
     /// The types of the stored variants, by their tags. The variables of the fields follow their tag.
     pub(crate) variants: BTreeMap<VariableId, DataType>,
     pub(crate) variant_sets: Vec<VariantSet>,
-    /// The names and types of each action's parameters as written, including `self`.
-    pub(crate) parameters: FxHashMap<ActionId, Vec<(String, Flat)>>,
+    /// The parameters of each action as written, including `self`.
+    pub(crate) parameters: FxHashMap<ActionId, Vec<Parameter>>,
     /// For each action that `each` has divided, the value that each of its parameters has, if it has only one.
     pub(crate) arguments: FxHashMap<ActionId, Vec<Option<i64>>>,
 }
