@@ -32,6 +32,8 @@ pub enum Anchor {
 pub struct Canvas {
     body: String,
     bounds: Option<Area>,
+    /// The area of each line of text.
+    texts: Vec<Area>,
     /// The number of open groups.
     depth: usize,
 }
@@ -75,6 +77,11 @@ impl Canvas {
     /// Returns the bounding box of everything drawn so far.
     pub fn bounds(&self) -> Area {
         self.bounds.unwrap_or_default()
+    }
+
+    /// Returns the area of each line of text written so far.
+    pub(crate) fn texts(&self) -> &[Area] {
+        &self.texts
     }
 
     /// Returns the point `gap` pixels below the bottom left corner of the picture.
@@ -212,7 +219,10 @@ impl Canvas {
             Anchor::Middle => ("middle", at.x),
             Anchor::End => ("end", at.x - width / 2.0),
         };
-        self.cover(Area::new(point(middle, at.y - font.size * 0.3), point(width, font.size * 1.2)));
+        let area = Area::new(point(middle, at.y - font.size * 0.3), point(width, font.size * 1.2));
+        self.cover(area);
+        self.texts.push(area);
+
         let weight = if font.is_bold { " font-weight=\"bold\"" } else { "" };
         let [x, y, size] = [at.x, at.y, font.size].map(number);
         let text = escaped(text);

@@ -12,10 +12,26 @@ pub(super) struct Message<'a> {
     pub(super) text: &'a str,
     /// The position of the step that inserts it.
     pub(super) sent: usize,
-    /// The position of a step that removes it or, for a record in a set that it reads, has it as an argument.
+    /// The position of a step that removes it or, for a record or a variant in a set that it reads, has it as an argument.
     pub(super) taken: usize,
     /// The position of the channel among the variables.
     channel: usize,
+}
+
+impl<'a> Message<'a> {
+    /// Returns the name of its variant, if it has one.
+    pub(super) fn variant(&self) -> Option<&'a str> {
+        variant(self.text)
+    }
+}
+
+/// Returns the variant of a value such as `reply {id: 2}` or `stop`. A value of an enumeration counts as one.
+fn variant(value: &str) -> Option<&str> {
+    let name = value.split_once(" {").map_or(value, |(name, _)| name);
+    let is_name = name.chars().all(|letter| letter.is_alphanumeric() || matches!(letter, '_' | '\''));
+    let is_literal =
+        name.starts_with(|letter: char| letter.is_ascii_digit()) || matches!(name, "true" | "false");
+    (is_name && !is_literal).then_some(name)
 }
 
 /// A message with the names of its agents. The owner of the shared variables has an empty name.
@@ -48,22 +64,30 @@ pub(super) fn deliveries(trace: &Trace) -> Vec<Delivery<'_>> {
         let Message { text, sent, taken, channel } = message;
         let owner = trace.variables[channel].agent.as_str();
         let likeliest = agents(trace, sent).min_by_key(|agent| !is_changed(trace, agent, sent));
-        let mut sender = *actors.entry(sent).or_insert(likeliest.unwrap_or(owner));
+        let mut sender = actors.get(&sent).copied().or(likeliest).unwrap_or(owner);
+
+        // A component that another has inserted is no message, but an entry in a list of those still to be visited.
+        if sender != text && trace.variables.iter().any(|variable| variable.agent == text) {
+            continue;
+        }
 
         let likeliest =
             agents(trace, taken).min_by_key(|&agent| (!is_changed(trace, agent, taken), agent == sender));
         let is_mailbox = !owner.is_empty() && owner != sender;
         let likeliest = if is_mailbox || is_dropped(trace, &message) { None } else { likeliest };
-        let mut receiver = *actors.entry(taken).or_insert(likeliest.unwrap_or(owner));
+        let mut receiver = actors.get(&taken).copied().or(likeliest).unwrap_or(owner);
 
         // If only one end is a component, both steps may name it, but just one changes it.
         if sender == receiver && text.matches(sender).count() < 2 {
             match [sent, taken].map(|step| is_changed(trace, sender, step)) {
                 [false, true] => sender = owner,
-                [true, false] => receiver = owner,
-                _ => {}
+                [_, false] => receiver = owner,
+                [true, true] => {}
             }
         }
+
+        actors.entry(sent).or_insert(sender);
+        actors.entry(taken).or_insert(receiver);
         deliveries.push(Delivery { message, sender, receiver });
     }
     deliveries
@@ -118,8 +142,7 @@ fn messages(trace: &Trace) -> Vec<Message<'_>> {
             } else {
                 let label = step.event.read_sets.contains(&number).then_some(step.event.label.as_str());
                 let taken = advance_set(&mut held, &after, position, label);
-                let taken = taken.iter().filter_map(|member| member.taken_by(position, number));
-                messages.extend(taken.filter(|member| !is_reminder(trace, member)));
+                messages.extend(taken.iter().filter_map(|member| member.taken_by(position, number)));
             }
         }
     }
@@ -133,13 +156,6 @@ fn messages(trace: &Trace) -> Vec<Message<'_>> {
     let oldest_first = kept.into_iter().sorted_by_key(|message| message.sent);
     messages.extend(oldest_first.filter(|message| known.insert((message.text, message.taken))));
     messages
-}
-
-/// Whether a member of a set is a component that another has inserted, as in a list of those still to be visited.
-fn is_reminder(trace: &Trace, member: &Message<'_>) -> bool {
-    let is_component = trace.variables.iter().any(|variable| variable.agent == member.text);
-    let sender = trace.steps[member.sent].event.participants.first();
-    is_component && sender.is_none_or(|sender| sender.agent != member.text)
 }
 
 /// Updates a queue to its contents `after` a step. Returns its head if the step has taken it.
@@ -173,11 +189,14 @@ fn advance_set<'a>(
     step: usize,
     label: Option<&str>,
 ) -> Vec<Element<'a>> {
+    let listed = label.and_then(|label| label.split_once('(')?.1.strip_suffix(')'));
+    let arguments = listed.map_or(Vec::new(), list_items);
+
     let mut taken = Vec::new();
     for member in &*held {
-        let is_argument =
-            member.text.starts_with('{') && label.is_some_and(|label| label.contains(member.text));
-        if is_argument || !after.contains(&member.text) {
+        // A number or a component among the arguments is rarely a message.
+        let is_structured = member.text.starts_with('{') || variant(member.text).is_some();
+        if is_structured && arguments.contains(&member.text) || !after.contains(&member.text) {
             taken.push(*member);
         }
     }
@@ -208,18 +227,17 @@ mod tests {
 
     /// Returns the arrows of a channel with these successive values. The last step has the `label`.
     fn arrows(values: &[&str], label: &str) -> Vec<[usize; 2]> {
-        let mut trace = Trace::new(
-            "",
-            Settings::default(),
-            vec![Variable { agent: "P#1".to_owned(), contents: Contents::Messages, ..Variable::default() }],
-        );
-        trace.initial.push(Value::Text(values[0].to_owned()));
+        let channel =
+            Variable { agent: "P#1".to_owned(), contents: Contents::Messages, ..Variable::default() };
+        let other = Variable { agent: "P#2".to_owned(), ..Variable::default() };
+        let mut trace = Trace::new("", Settings::default(), vec![channel, other]);
+        trace.initial = vec![Value::Text(values[0].to_owned()), Value::Text("idle".to_owned())];
         for &value in &values[1..] {
             let changes = vec![Change { variable: 0, value: Value::Text(value.to_owned()) }];
             trace.steps.push(Step { event: Event { read_sets: vec![0], ..Event::default() }, changes });
         }
         trace.steps.last_mut().unwrap().event.label = label.to_owned();
-        messages(&trace).iter().map(|message| [message.sent, message.taken]).collect()
+        deliveries(&trace).iter().map(|Delivery { message, .. }| [message.sent, message.taken]).collect()
     }
 
     #[test]
@@ -230,12 +248,15 @@ mod tests {
 
     #[test]
     fn a_component_that_another_has_inserted_is_no_message() {
-        assert!(arrows(&["{}", "{P#1}", "{}"], "skip(P#1)").is_empty());
+        assert!(arrows(&["{}", "{P#2}", "{}"], "skip(P#2)").is_empty());
     }
 
     #[test]
     fn a_member_is_taken_by_its_removal_or_as_an_argument() {
         assert_eq!(arrows(&["{}", "{2}", "{1, 2}", "{2}"], "drop(2)"), [[1, 2]]);
         assert_eq!(arrows(&["{}", "{{a: 1, b: 2}}", "{{a: 1, b: 2}}"], "read({a: 1, b: 2})"), [[0, 1]]);
+        assert_eq!(arrows(&["{}", "{ack {a: 1}}", "{ack {a: 1}}"], "read(2, ack {a: 1})"), [[0, 1]]);
+        assert_eq!(arrows(&["{}", "{stop}", "{stop}"], "read(stop)"), [[0, 1]]);
+        assert!(arrows(&["{}", "{ack {a: 1}}", "{ack {a: 1}}"], "read(nack {a: 1})").is_empty());
     }
 }

@@ -10,6 +10,7 @@ use crate::canvas::{Anchor, Canvas, corner_radius};
 use crate::font::{self, Font};
 use crate::geometry::{Area, Curve, Point, point};
 use crate::key;
+use crate::labels::Labels;
 use crate::palette::{self, FAINT, INK, MARK, REFERENCE, WHITE};
 
 const ROW_HEIGHT: f64 = 44.0;
@@ -37,8 +38,12 @@ impl Chart<'_> {
                 self.draw_lifeline(&mut canvas, agent, head);
             }
         }
+
+        let mut arrows = Vec::new();
         for delivery in deliveries(self.trace) {
-            self.draw_message(&mut canvas, &heads, &delivery);
+            if let Some(curve) = self.draw_message(&mut canvas, &heads, &delivery) {
+                arrows.push((curve, delivery.message.variant()));
+            }
         }
         for (number, row) in self.rows.iter().enumerate() {
             match row.event {
@@ -46,9 +51,11 @@ impl Chart<'_> {
                 None => self.draw_band(&mut canvas, &heads, row, self.row_y(number)),
             }
         }
+        self.label_arrows(&mut canvas, &heads, &arrows);
         if let End::Loop { from } = self.trace.end {
             self.draw_loop(&mut canvas, from);
         }
+
         let has_witness = self.order.iter().any(|&agent| self.lifelines[agent].witness_state.is_some());
         let mut y = self.bottom() + if has_witness { 40.0 } else { 24.0 };
         for note in &self.notes {
@@ -166,21 +173,42 @@ impl Chart<'_> {
         Some(point(heads[self.index[agent]]?.center.x, self.row_y(row)))
     }
 
-    /// Draws an arrow from the step that sends a message to the step that takes it.
-    fn draw_message(&self, canvas: &mut Canvas, heads: &Heads, delivery: &Delivery<'_>) {
+    /// Draws an arrow from the step that sends a message to the step that takes it. Returns it, unless an end is omitted.
+    fn draw_message(&self, canvas: &mut Canvas, heads: &Heads, delivery: &Delivery<'_>) -> Option<Curve> {
         let Delivery { message, sender, receiver } = delivery;
-        let ends = [(message.sent, sender), (message.taken, receiver)];
-        let [Some(from), Some(to)] = ends.map(|(step, agent)| self.point_of(heads, step, agent)) else {
-            return;
-        };
+        let from = self.point_of(heads, message.sent, sender)?;
+        let to = self.point_of(heads, message.taken, receiver)?;
 
         // An arrow along one lifeline bends to the left, where there is no text.
         let bend = if (from.x - to.x).abs() < LIFELINE { 5.0 * LIFELINE } else { 0.0 };
         let [from, to] = [from, to].map(|center| Area::new(center, point(2.0 * LIFELINE, 2.0 * LIFELINE)));
         let [sender, receiver] = [*sender, *receiver].map(|agent| &self.lifelines[self.index[agent]].name);
+        let curve = Curve::between(from, to, bend);
         canvas.begin("message", &format!("{}, from {sender} to {receiver}", message.text));
-        canvas.arrow(Curve::between(from, to, bend), 1.2, REFERENCE);
+        canvas.arrow(curve, 1.2, REFERENCE);
         canvas.end();
+        Some(curve)
+    }
+
+    /// Writes the variant of each message beside its arrow, where it covers no other text.
+    fn label_arrows(&self, canvas: &mut Canvas, heads: &Heads, arrows: &[(Curve, Option<&str>)]) {
+        let mut labels = Labels::default();
+        for text in canvas.texts() {
+            labels.avoid(text.grown(1.0));
+        }
+        for head in heads.iter().flatten() {
+            labels.avoid_line(Curve::straight(head.center, point(head.center.x, self.bottom())));
+        }
+        for (curve, _) in arrows {
+            labels.avoid_line(*curve);
+        }
+
+        for (curve, variant) in arrows {
+            if let Some(variant) = variant {
+                labels.at_middle(*curve, &[font::shortened(variant)], Point::default());
+            }
+        }
+        labels.draw_colored(canvas, REFERENCE);
     }
 
     /// Draws the band that represents omitted steps, and below it the values that those steps change.

@@ -10,7 +10,7 @@ use roxmltree::{Document, Node};
 
 use super::{Family, examples};
 
-const FULL: ChartStyle = ChartStyle { is_full: true, is_animated: false };
+pub(super) const FULL: ChartStyle = ChartStyle { is_full: true, is_animated: false };
 
 #[test]
 fn every_step_is_shown() {

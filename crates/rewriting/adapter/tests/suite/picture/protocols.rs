@@ -207,6 +207,31 @@ fn charts_name_the_actions() {
     assert!(trace.steps.iter().all(|step| words(&document).contains(&step.event.label.as_str())));
 }
 
+/// The directory is no component, so it has the lifeline of the shared variables.
+#[test]
+fn an_arrow_has_its_variant_and_runs_between_the_right_lifelines() {
+    let text = read("tests/cases/rewriting/messages/directory.rws").replace("BUG = 0", "BUG = 2");
+    let trace = walk(&*of_size(&text, 2), 60);
+    let text = paramcheck_picture::chart(&trace, &super::charts::FULL).unwrap();
+    let document = Document::parse(&text).unwrap();
+
+    let mut variants = Vec::new();
+    for arrow in groups(&document, "message") {
+        let (message, ends) = title(arrow).rsplit_once(", from ").unwrap();
+        let (variant, fields) = message.split_once(" {").unwrap();
+        let first = &fields["src: ".len()..][.."Cache#1".len()];
+        let is_right = match variant {
+            "fwd_s" | "fwd_m" | "inv" | "put_ack" => ends == format!("shared to {first}"),
+            "fill" => ends.ends_with(first) && !ends.starts_with(first),
+            _ => ends == format!("{first} to shared"),
+        };
+        assert!(is_right, "{}", title(arrow));
+        assert!(words(&document).contains(&variant), "{variant}");
+        variants.push(variant);
+    }
+    assert!(variants.iter().unique().count() >= 6, "{variants:?}");
+}
+
 #[test]
 fn large_arrays_are_abridged_or_rejected() {
     let model = of_size(
