@@ -104,8 +104,12 @@ fn no_adapter_hides_a_condition() {
             patterns.push(format!(".{adapter}({closure}"));
         }
     }
+    patterns.push(format!(".{}(", "inspect_err"));
     let found = lines_with(&patterns);
-    assert!(found.is_empty(), "the closure ignores its argument; use `if` or `match`: {found:#?}");
+    assert!(
+        found.is_empty(),
+        "the closure ignores its argument, or has a side effect; use `if` or `match`: {found:#?}"
+    );
 }
 
 #[test]

@@ -214,7 +214,9 @@ fn comments_and_file_names_cannot_forge_output() {
 /// Collects one pointer to each kind of string in a document. The elements of an array are of one kind.
 fn strings(value: &Value, kind: String, pointer: String, found: &mut BTreeMap<String, String>) {
     match value {
-        Value::String(_) => drop(found.insert(kind, pointer)),
+        Value::String(_) => {
+            found.insert(kind, pointer);
+        }
         Value::Array(all) => {
             for (at, one) in all.iter().enumerate() {
                 strings(one, kind.clone(), format!("{pointer}/{at}"), found);

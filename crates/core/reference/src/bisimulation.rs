@@ -68,10 +68,11 @@ pub fn quotient(lts: &Lts, blocks: &[u32], kind: Bisimulation, budget: &Budget) 
         }
     }
     let mut result = Lts::new(lts.labels.clone(), Vec::new());
-    let mut blocks = steps.into_iter().zip(is_terminated);
-    let has_no_gaps =
-        blocks.all(|(steps, is_terminated)| steps.map(|steps| result.push(is_terminated, steps)).is_some());
-    Ok(has_no_gaps.then_some(result))
+    for (steps, is_terminated) in steps.into_iter().zip(is_terminated) {
+        let Some(steps) = steps else { return Ok(None) };
+        result.push(is_terminated, steps);
+    }
+    Ok(Some(result))
 }
 
 /// Returns the system of the weak steps: any number of `tau` steps, or one visible step between two such sequences.

@@ -79,17 +79,23 @@ impl<V> Space<V> for Interpreted<'_, V> {
 
     fn search(&self, property: PropertyId, limits: &Limits<'_>) -> Result<Searched<V>, Declined> {
         let budget = limits.budget;
-        let (goal, parts) = self.goal(property, budget).inspect_err(|_| crate::cluster::withdraw(limits))?;
+        let found = self.goal(property, budget);
+        if found.is_err() {
+            crate::cluster::withdraw(limits);
+        }
+        let (goal, parts) = found?;
         if limits.depth.is_some() && !is_about_prefixes(&goal) {
             return Err(needs_all_runs().into());
         }
 
         let slice =
             self.may_slice.then(|| self.system.program.slice(&goal, &parts, &self.symmetry)).flatten();
-        let sliced = slice
-            .map(|slice| Sliced::new(&self.system, slice))
-            .transpose()
-            .inspect_err(|_| crate::cluster::withdraw(limits))?;
+        let sliced = slice.map(|slice| Sliced::new(&self.system, slice)).transpose();
+        if sliced.is_err() {
+            crate::cluster::withdraw(limits);
+        }
+        let sliced = sliced?;
+
         let (outcome, decider) = self.decide(sliced.as_ref(), &goal, &parts, limits);
         let Decider { states, by_symmetry, is_alone, .. } = decider;
         let proof = || Finding { states, by_symmetry, ..Finding::new(Ok(Status::Proved(Proof::Explored))) };

@@ -222,7 +222,9 @@ fn the_engines_agree_with_an_enumeration() {
                     "seed {seed}"
                 );
             }
-            Outcome::Violated(run) => drop(replay(program, &run.path, budget).unwrap()),
+            Outcome::Violated(run) => {
+                replay(program, &run.path, budget).unwrap();
+            }
         }
         verdicts.extend(goals);
     }

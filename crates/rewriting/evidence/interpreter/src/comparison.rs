@@ -382,7 +382,7 @@ impl<'a> Pair<'a> {
                 continue;
             }
 
-            let unbounded = ty.sort().into_iter().flat_map(|_| [UNIT, 2 * UNIT, 3 * UNIT]);
+            let unbounded = if ty.sort().is_some() { vec![UNIT, 2 * UNIT, 3 * UNIT] } else { Vec::new() };
             let odds = (elements[&variable] / MAX_VARIED).max(3);
             state.push(match model {
                 Some(model) if random.below(odds as u64) > 0 => model[slot],

@@ -153,7 +153,10 @@ fn passes(
         histories.extend(or_report(history::declare(&mut protocol, definition), report)?);
     }
     steps::lower(&model, &mut protocol, report);
-    require_valid(report).inspect_err(|_| check_responses(&model, &protocol, report))?;
+    if let Err(error) = require_valid(report) {
+        check_responses(&model, &protocol, report);
+        return Err(error);
+    }
     for history in histories {
         or_report(history.record(&mut protocol), report)?;
     }

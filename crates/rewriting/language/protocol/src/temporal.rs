@@ -459,9 +459,9 @@ impl Instance<'_> {
             let bound = |body| with_values(&response.locals, &values, body);
             let atom = |condition| Formula::Atom(Atom::Condition(bound(condition)));
             let to = atom(response.to.clone().negated()).negated();
-            let first = response.locals.first().filter(|local| self.protocol.is_actor(&local.ty));
+            let has_actor = response.locals.first().is_some_and(|local| self.protocol.is_actor(&local.ty));
             Obligation {
-                component: first.and_then(|_| component(values[0])),
+                component: if has_actor { component(values[0]) } else { None },
                 conditions: response.ideal_sides().into_iter().cloned().collect(),
                 demand: match &response.from {
                     _ if response.is_possibility => {

@@ -176,7 +176,10 @@ impl<'a> Samples<'a> {
         while self.sampled < SIZES && !self.sizes.is_empty() {
             let Some((size, trees)) = instances.next().transpose()? else { break };
             let known = self.instances.len();
-            self.add_some(trees, budget).inspect_err(|_| self.instances.truncate(known))?;
+            if let Err(stop) = self.add_some(trees, budget) {
+                self.instances.truncate(known);
+                return Err(stop);
+            }
             if self.instances.len() > known {
                 self.sampled += 1;
                 self.sizes.end = self.sizes.end.min(size + MAX_SIZES);

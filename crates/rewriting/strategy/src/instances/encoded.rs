@@ -308,7 +308,11 @@ impl<'a> Subject<'a> {
             let flat = match seen.grounding_failure(self, net) {
                 Some(why) => Err(why.clone()),
                 None => {
-                    self.encode(net, goals, limits)?.inspect_err(|why| seen.record_failure(self, net, why))
+                    let flat = self.encode(net, goals, limits)?;
+                    if let Err(why) = &flat {
+                        seen.record_failure(self, net, why);
+                    }
+                    flat
                 }
             };
             if needs_flat || !matches!(&flat, Err(why) if why.reason == Reason::Unsupported) {

@@ -396,8 +396,10 @@ impl<'a> Decoder<'a> {
     /// Returns a value of a slot that is `none` only if it has no other.
     fn some_value(&self, slot: SlotId) -> i64 {
         let ty = self.instance.slot_type(slot);
-        let mut values = self.instance.values(ty).chain(ty.sort().map(|_| UNIT));
-        values.find(|value| !ty.is_optional || *value != NONE).unwrap_or(NONE)
+        if ty.sort().is_some() {
+            return UNIT;
+        }
+        self.instance.values(ty).find(|value| !ty.is_optional || *value != NONE).unwrap_or(NONE)
     }
 
     fn reset(&self, slot: SlotId, state: &mut instance::State) {

@@ -153,7 +153,9 @@ impl Declarer<'_> {
 
         match self.protocol.names.globals.get(&name.text) {
             Some((_, first)) => self.report.push(hidden(name, *first)),
-            None => drop(self.protocol.names.globals.insert(name.text.clone(), (meaning, name.span))),
+            None => {
+                self.protocol.names.globals.insert(name.text.clone(), (meaning, name.span));
+            }
         }
     }
 
@@ -308,7 +310,9 @@ impl Declarer<'_> {
                 }
             };
             match ty {
-                Ok(ty) => drop(self.protocol.names.types.insert(name.text.clone(), ty)),
+                Ok(ty) => {
+                    self.protocol.names.types.insert(name.text.clone(), ty);
+                }
                 Err(error) => self.reject(name, error),
             }
         }

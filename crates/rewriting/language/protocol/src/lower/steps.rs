@@ -409,7 +409,9 @@ impl<'a> Lowerer<'a> {
 
     fn enter_declaration(&mut self, variable: VariableId, span: Span) {
         match self.scope.protocol.variables[variable].owner {
-            Some(owner) => drop(self.scope.enter_component(Context::Step, owner, span)),
+            Some(owner) => {
+                self.scope.enter_component(Context::Step, owner, span);
+            }
             None => self.scope.enter(Context::Step),
         }
     }

@@ -110,9 +110,12 @@ impl Instance<'_> {
                 let (names, values): (Vec<_>, Vec<_>) =
                     self.protocol.written_arguments(id, values.collect()).into_iter().unzip();
 
-                let state_slot = arguments.first().and_then(|first| {
-                    self.state_slot(action.arrow.as_ref().and_then(|_| component(*first))?)
-                });
+                let state_slot = match arguments.first() {
+                    Some(first) if action.arrow.is_some() => {
+                        component(*first).and_then(|owner| self.state_slot(owner))
+                    }
+                    _ => None,
+                };
                 let (Some(arrow), Some(state_slot)) = (&action.arrow, state_slot) else {
                     let sums = self.protocol.numbers.sums_of(&action.name).len();
                     return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));

@@ -178,7 +178,7 @@ impl Interpreter<'_> {
 
         let mut changed = BTreeSet::new();
         evaluator.add_changed(&action.body.block, &mut changed)?;
-        let owner = action.arrow.as_ref().and_then(|_| component(arguments[0]));
+        let owner = if action.arrow.is_some() { component(arguments[0]) } else { None };
         let mut involved = Vec::new();
         for component in owner.into_iter().chain(changed.iter().copied()).unique() {
             let readiness = tested.get(&component).copied().unwrap_or(Readiness::Untested);

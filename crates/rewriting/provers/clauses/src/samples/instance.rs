@@ -256,8 +256,12 @@ impl Sampled {
 
         // The commands show the cost of a success more precisely than the budget checks do.
         let meter = effort.budget.with_work(u64::MAX);
-        let system = ProtocolSystem::without_initial_states(&instance, &meter)
-            .inspect_err(|_| effort.count(GROUNDING_CHECK_COST * (u64::MAX - meter.work.left()) as usize))?;
+        let system = ProtocolSystem::without_initial_states(&instance, &meter);
+        if system.is_err() {
+            effort.count(GROUNDING_CHECK_COST * (u64::MAX - meter.work.left()) as usize);
+        }
+        let system = system?;
+
         for command in &system.program.commands {
             let guard: usize = command.guard.iter().map(|conjunct| conjunct.size()).sum();
             effort.spend(200 + 20 * (guard + size_of_effects(&command.effects)))?;

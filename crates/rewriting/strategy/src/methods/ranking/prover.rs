@@ -328,7 +328,11 @@ impl<'a> RankingProver<'a> {
 
         // An obligation that has lacked work has not failed.
         self.interrupted = None;
-        budget.check().inspect_err(|_| self.interrupted = Some(gap.clone()))?;
+        if let Err(stop) = budget.check() {
+            self.interrupted = Some(gap.clone());
+            return Err(stop.into());
+        }
+
         let is_refuted = metered(budget, SAMPLES, |budget| {
             self.sample_counterexamples(&outcomes.outcomes[..obligations.all.len()], budget)
         })?;

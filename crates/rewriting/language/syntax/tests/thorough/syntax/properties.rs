@@ -99,7 +99,9 @@ fn mutated(text: &str, mutations: &[Mutation]) -> String {
         let low = a.min(b);
         let high = a.max(b).min(a.min(b) + 8);
         match kind % 5 {
-            0 => drop(pieces.drain(low..=high)),
+            0 => {
+                pieces.drain(low..=high);
+            }
             1 => pieces.insert(a, word.clone()),
             2 => {
                 let copy = pieces[low..=high].to_vec();

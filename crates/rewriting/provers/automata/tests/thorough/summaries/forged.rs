@@ -107,8 +107,12 @@ fn mutate(certificate: &mut Certificate, random: &mut Random) {
     for list in lists(certificate).into_iter().filter(|list| !list.is_empty()) {
         let at = random.below(list.len());
         match random.below(12) {
-            0 => drop(list.remove(at)),
-            1 => drop(list[at].values.pop()),
+            0 => {
+                list.remove(at);
+            }
+            1 => {
+                list[at].values.pop();
+            }
             2 => list[at].values[0][0] ^= 1,
             3 => list[at].values[0][1] ^= 1,
             4 if random.chance(10) => list[at].values[0][1] = [i64::MIN, -1, i64::MAX][random.below(3)],
