@@ -17,7 +17,7 @@ const HEAD_START: Turn<Method> = Turn::limited(Method::Explicit, 200_000);
 
 const TURNS: [Turn<Method>; 5] = [
     Turn::limited(Method::Diagrams, 1 << 21),
-    Turn::limited(Method::Explicit, 1_000_000),
+    Turn::limited(Method::Explicit, 8_000_000),
     Turn::limited(Method::Diagrams, 1 << 23),
     Turn::limited(Method::Diagrams, 1 << 25),
     Turn::full(Method::Explicit),
