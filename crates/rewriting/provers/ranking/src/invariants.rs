@@ -44,14 +44,18 @@ pub fn conjecture(
     let mut errors = Vec::new();
     for family in families {
         for error in family {
-            let changes = error.mentions(|id| monitor.steps.iter().any(|step| step.assigned.contains(&id)));
-            if !occurs(&error, &graphs, changes, budget)? {
+            if !occurs(&error, &graphs, may_change(monitor, &error), budget)? {
                 errors.push(error);
                 break;
             }
         }
     }
     Ok(errors)
+}
+
+/// Whether some step assigns a variable of `condition`.
+fn may_change(monitor: &Monitor, condition: &Expr) -> bool {
+    condition.mentions(|id| monitor.steps.iter().any(|step| step.assigned.contains(&id)))
 }
 
 /// Whether a sampled state satisfies `error`. Unless that `changes`, the starts suffice.
@@ -67,8 +71,8 @@ fn occurs(error: &Expr, graphs: &Graphs<'_>, changes: bool, budget: &Budget) -> 
     Ok(false)
 }
 
-/// For each conjunct of the premise, returns the error that it is false during a wait. It need not hold in the state that
-/// ends the wait, which no obligation is about.
+/// For each conjunct of the premise, returns the error that it is false during a wait. If a step can change it, it need not hold
+/// in the state that ends the wait, which no obligation is about.
 fn premises(monitor: &Monitor) -> Vec<Expr> {
     let Monitor { has_begun, goes_on, history, .. } = monitor;
     let (ExprKind::Or(cases), Some(_)) = (&has_begun.body.kind, history) else { return Vec::new() };
@@ -79,7 +83,13 @@ fn premises(monitor: &Monitor) -> Vec<Expr> {
 
     let mut errors = Vec::new();
     for part in any(begins.iter().cloned()).conjuncts() {
-        errors.push(exists(&has_begun.names, all([has_waited.clone(), goes_on.clone(), not(part.clone())])));
+        // A constant conjunct is easier to prove without the condition that ends the wait.
+        let mut conjuncts = vec![has_waited.clone()];
+        if may_change(monitor, part) {
+            conjuncts.push(goes_on.clone());
+        }
+        conjuncts.push(not(part.clone()));
+        errors.push(exists(&has_begun.names, all(conjuncts)));
     }
     errors
 }
