@@ -54,10 +54,6 @@ fn misused(strength: Strength, item: &FairItem, subjects: &Resolved) -> Option<D
         (true, _) if strength == Strength::Unfair => {
             ("`each` has no effect on an unfair action", "remove `each`")
         }
-        (true, _) if subjects.iter().any(|(subject, _)| matches!(subject, Subject::Internal(..))) => (
-            "`each` does not apply to a transition without a port or a parameter",
-            "remove `each`; every such transition of every component is already an action of its own",
-        ),
         (_, true) if has_star || !(subjects.iter().all(is_port) || has_one_owner) => (
             "these items cannot be united",
             "`|` unites ports, or the transitions of one type and the actions whose first parameter has that type",

@@ -42,6 +42,13 @@ impl Protocol {
 
 /// Checks the `each` at `span`, which applies to the action `id`.
 pub(crate) fn check(protocol: &Protocol, id: ActionId, span: Span) -> Lowering<()> {
+    // The only parameter is then `self`.
+    if protocol.actions[id].arrow.is_some() && protocol.written_parameters(id).len() == 1 {
+        let message = "`each` does not apply to a transition without a port or a parameter";
+        let help = "remove `each`; every such transition of every component is already an action of its own";
+        return Err(Diagnostic::new(&errors::BAD_ACTION, message, span, "").help(help));
+    }
+
     let Some(obstacle) = protocol.obstacle_to_each(id) else { return Ok(()) };
     let message = format!("`each` does not apply to `{}`, because {obstacle}", protocol.actions[id].name);
     let help = "remove `each`, and declare a fair copy of the step whose guard selects the awaited values; or use `nat`";
