@@ -60,7 +60,7 @@ fair weak pass;
 /// The contextual keywords, which are lexed as names but denote no symbol.
 const KEYWORDS: &str = "above action any below bool by const deadlock def else exists fair false for forall guard if \
     in invariant left let line many none of ordered other right ring self star state then tree true type var weak \
-    when with within live strong all some wsks ex1 all1 param assume set count assert nat seq head tail min max";
+    when with within live strong all some wsks ex1 all1 param assume set count assert nat seq head tail min max is";
 
 fn is_keyword(word: &str) -> bool {
     KEYWORDS.split(' ').contains(&word)
@@ -253,6 +253,14 @@ fn completion_in_unfinished_text() {
         "type M = {to: Hub, n: Bit}; action a(m: M) when m.‸",
         "type M = {to: Hub}; var net: set of M = {}; action a() when net != {} & exists m in net: m.to.‸",
         "type M = {to: Hub}; var net: set of M = {}; action a() { net += {‸",
+        "type M = a {to: Hub} | b; action f(m: M.‸",
+        "type M = a {to: Hub} | b; action f(m: M.a) when m.‸",
+        "type M = a {to: Hub} | b; action f(m: M) when m is ‸",
+        "type M = a {to: Hub} | b; var net: set of M = {}; init net.‸",
+        "type M = a {to: Hub} | b; var net: set of M = {}; init forall m in net.a: let h = m.to: h.‸",
+        "type M = a {to: Hub} | b; action f(m: M, h: Hub) when m == a {to: h} & h.‸",
+        "type M = a {to: Hub} | b; def send(m: M) { } action f() { send(a {‸",
+        "def wake(h: Hub) { h.‸",
         "var s: set of Hub = {}; assume #‸",
         "init count(h in Hub: h.‸",
         "var v: set of ‸",

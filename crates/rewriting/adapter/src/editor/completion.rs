@@ -46,7 +46,9 @@ fn unfinished<'a>(cursor: &Cursor<'_>, before: &'a [&'a str]) -> &'a [&'a str] {
         match token {
             "{" => {
                 if depth == 0 {
-                    is_block = data::opens_block(&before[..position]);
+                    // The fields of a variant follow a name too.
+                    let has_field = matches!(before[position + 1..], [_, ":", ..]);
+                    is_block = data::opens_block(&before[..position]) && !has_field;
                 }
                 depth += 1;
             }

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use paramcheck_interface::editor::SymbolKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::VARIANT;
+
 /// The variable that `states` declares.
 pub(super) const STATE_VARIABLE: &str = "state";
 
@@ -44,6 +46,21 @@ impl<'a> Environment<'a> {
     /// Looks up a variable of the component type `owner`, or a global entity if `owner` is empty.
     pub(super) fn entity(&self, owner: &'a str, name: &'a str) -> Option<&Entity<'a>> {
         self.entities.get(&(owner, name))
+    }
+
+    /// Returns the type of `x.name`, where `x` has the type `owner`. A variant keeps that type, as in `net.reply`.
+    pub(super) fn selected(&self, owner: &'a str, name: &'a str) -> TypeName<'a> {
+        match self.entity(owner, name) {
+            Some(field) => field.ty,
+            None => self.variants(owner).any(|variant| variant == name).then_some(owner),
+        }
+    }
+
+    /// Returns the variants of a type.
+    pub(super) fn variants(&self, ty: &str) -> impl Iterator<Item = &'a str> {
+        let own =
+            self.entities.iter().filter(move |(_, entity)| entity.kind == VARIANT && entity.ty == Some(ty));
+        own.map(|((_, name), _)| *name)
     }
 
     /// Resolves the name of a type.

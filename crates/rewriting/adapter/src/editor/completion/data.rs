@@ -4,7 +4,7 @@
 use paramcheck_driver::editor::Cursor;
 
 use crate::editor::environment::{Environment, STATE_VARIABLE, TypeName};
-use crate::editor::{CONSTANT, DATA_TYPE, LINK, LOCAL, PREDICATE, RECORD_FIELD, STATE, TYPE};
+use crate::editor::{CONSTANT, DATA_TYPE, LINK, LOCAL, PREDICATE, RECORD_FIELD, STATE, TYPE, VARIANT};
 
 /// The maximum number of bound names that are tracked. The limit keeps the time linear in the size of the text.
 const MAX_BINDINGS: usize = 256;
@@ -35,6 +35,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
     let is_complete = is_after_name && !PREFIXES.contains(&last)
         || matches!(last, ")" | "]" | "?")
         || last.starts_with(|first: char| first.is_ascii_digit());
+    let variants: Vec<_> = scope.operand.iter().flat_map(|ty| environment.variants(ty)).collect();
 
     match (scope.mode, last) {
         (Mode::Type, "in") => {
@@ -54,6 +55,12 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
         (_, ".") if cursor.back(2) == "#" && scope.operand.is_none() => {
             cursor.members(STATE, tokens[tokens.len() - 2])
         }
+        (Mode::Type | Mode::Expression, ".") if scope.is_collection && !variants.is_empty() => {
+            variants.iter().for_each(|variant| cursor.add(VARIANT, "", variant));
+        }
+        (Mode::Expression, "is") if !variants.is_empty() => {
+            variants.iter().for_each(|variant| cursor.add(VARIANT, "", variant));
+        }
         (Mode::Type, ".") => scope.operand.iter().for_each(|ty| entities(cursor, environment, ty)),
         (Mode::Type, "of" | "other") | (Mode::Names, "[") => types(cursor),
         (Mode::Type, ".." | "+" | "-" | "*") => cursor.symbols(&[CONSTANT]),
@@ -71,6 +78,11 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
                 cursor.keywords(&["self"]);
             }
             entities(cursor, environment, "");
+            if last == "{"
+                && environment.entity("", cursor.back(1)).is_some_and(|entity| entity.kind == VARIANT)
+            {
+                cursor.symbols(&[RECORD_FIELD]);
+            }
             if matches!(last, ";" | "}") || last == "{" && opens_block(&tokens[..tokens.len() - 1]) {
                 return cursor.keywords(&["let", "if", "for", "assert"]);
             }
@@ -141,6 +153,8 @@ struct Scope<'a> {
     untyped: usize,
     /// The type of the latest operand.
     operand: TypeName<'a>,
+    /// Whether the latest operand is a type or a set, whose variants are selected by a dot.
+    is_collection: bool,
     /// For each open bracket, the type of the array or definition before it.
     brackets: Vec<TypeName<'a>>,
 }
@@ -149,7 +163,15 @@ impl<'a> Scope<'a> {
     fn read(&mut self, environment: &Environment<'a>, before: &[&str], token: &'a str, is_name: bool) {
         let is_field = before.last() == Some(&".");
         let is_declared = [self.owner, ""].iter().any(|owner| environment.entity(owner, token).is_some());
+        if token != "." {
+            let owner = if is_field { self.operand.unwrap_or_default() } else { self.owner };
+            let variable = environment.entity(owner, token).or(environment.entity("", token));
+            self.is_collection =
+                environment.resolve(token).is_some() || variable.is_some_and(|entity| entity.is_set);
+        }
+
         match (self.mode, token) {
+            (Mode::Expression, "is") if !is_field && !is_declared => {}
             (Mode::Expression, "(") if matches!(before, ["action" | "def", _]) => self.begin(token),
             (Mode::Expression, "forall" | "exists" | "for" | "let" | "with" | "var")
                 if !is_field && !is_declared =>
@@ -166,7 +188,7 @@ impl<'a> Scope<'a> {
             }
             (Mode::Expression, "=") if matches!(before, ["type", _]) => self.mode = Mode::Type,
             (Mode::Expression, _) if is_field => {
-                self.operand = self.operand.and_then(|ty| environment.entity(ty, token)?.ty);
+                self.operand = self.operand.and_then(|ty| environment.selected(ty, token));
             }
             (Mode::Expression, _) if is_name => self.operand = self.type_of(environment, token),
             (Mode::Names, ":" | "in") | (Mode::Values, "}") => self.mode = Mode::Type,
@@ -180,7 +202,7 @@ impl<'a> Scope<'a> {
             (Mode::Type, _) if is_name && before.last() != Some(&"[") => {
                 // A binder can range over a set, such as `n.inbox`.
                 self.operand = match is_field {
-                    true => self.operand.and_then(|ty| environment.entity(ty, token)?.ty),
+                    true => self.operand.and_then(|ty| environment.selected(ty, token)),
                     false => environment.resolve(token).or_else(|| self.type_of(environment, token)),
                 };
                 self.set_type(self.operand);
@@ -217,10 +239,15 @@ impl<'a> Scope<'a> {
                 self.operand = self.brackets.pop().flatten().or(self.operand);
                 self.bindings.retain(|binding| binding.depth <= self.brackets.len());
             }
-            ";" => {
+            ";" | ":" => {
                 // The type of a `let` is that of the last operand of its value.
-                let pending = self.bindings.last_mut().filter(|binding| binding.introducer == "let");
-                pending.into_iter().for_each(|binding| (binding.ty, binding.introducer) = (self.operand, ""));
+                if let Some(binding) = self.bindings.last_mut()
+                    && binding.introducer == "let"
+                    && binding.depth == self.brackets.len()
+                {
+                    (binding.ty, binding.introducer) = (self.operand, "");
+                }
+                self.operand = None;
             }
             _ => self.operand = None,
         }
