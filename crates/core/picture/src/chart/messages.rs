@@ -57,13 +57,15 @@ impl<'a> Element<'a> {
 
 /// Returns the messages with their agents. A model does not declare these, so they are inferred from what the steps change.
 pub(super) fn deliveries(trace: &Trace) -> Vec<Delivery<'_>> {
+    let roles = Roles::new(trace);
+
     // The agent that has received a message in a step also sends the reply.
     let mut actors = BTreeMap::new();
     let mut deliveries = Vec::new();
     for message in messages(trace).into_iter().sorted_by_key(|message| (message.taken, message.sent)) {
         let Message { text, sent, taken, channel } = message;
         let owner = trace.variables[channel].agent.as_str();
-        let likeliest = agents(trace, sent).min_by_key(|agent| !is_changed(trace, agent, sent));
+        let likeliest = agents(trace, sent).min_by_key(|agent| !roles.acts(agent, sent));
         let mut sender = actors.get(&sent).copied().or(likeliest).unwrap_or(owner);
 
         // A component that another has inserted is no message, but an entry in a list of those still to be visited.
@@ -72,14 +74,14 @@ pub(super) fn deliveries(trace: &Trace) -> Vec<Delivery<'_>> {
         }
 
         let likeliest =
-            agents(trace, taken).min_by_key(|&agent| (!is_changed(trace, agent, taken), agent == sender));
+            agents(trace, taken).min_by_key(|&agent| (!roles.acts(agent, taken), agent == sender));
         let is_mailbox = !owner.is_empty() && owner != sender;
         let likeliest = if is_mailbox || is_dropped(trace, &message) { None } else { likeliest };
         let mut receiver = actors.get(&taken).copied().or(likeliest).unwrap_or(owner);
 
         // If only one end is a component, both steps may name it, but just one changes it.
         if sender == receiver && text.matches(sender).count() < 2 {
-            match [sent, taken].map(|step| is_changed(trace, sender, step)) {
+            match [sent, taken].map(|step| roles.acts(sender, step)) {
                 [false, true] => sender = owner,
                 [_, false] => receiver = owner,
                 [true, true] => {}
@@ -91,6 +93,49 @@ pub(super) fn deliveries(trace: &Trace) -> Vec<Delivery<'_>> {
         deliveries.push(Delivery { message, sender, receiver });
     }
     deliveries
+}
+
+/// The participants that each kind of step may change. A handler that ignores a duplicate changes nothing, but belongs to
+/// the same agent as when it handles the original.
+struct Roles<'a> {
+    trace: &'a Trace,
+    /// Each kind with the position of such a participant.
+    changed: BTreeSet<(Vec<&'a str>, usize)>,
+}
+
+impl<'a> Roles<'a> {
+    fn new(trace: &'a Trace) -> Self {
+        let mut changed = BTreeSet::new();
+        for (number, step) in trace.steps.iter().enumerate() {
+            for (position, participant) in step.event.participants.iter().enumerate() {
+                if is_changed(trace, &participant.agent, number) {
+                    changed.insert((kind(step), position));
+                }
+            }
+        }
+        Roles { trace, changed }
+    }
+
+    /// Whether a step changes `agent`, or another step of its kind changes the participant in the same position.
+    fn acts(&self, agent: &str, number: usize) -> bool {
+        let step = &self.trace.steps[number];
+        let position = step.event.participants.iter().position(|participant| participant.agent == agent);
+        is_changed(self.trace, agent, number)
+            || position.is_some_and(|position| self.changed.contains(&(kind(step), position)))
+    }
+}
+
+/// Returns the name of a step's action, and the variants among its arguments.
+fn kind(step: &Step) -> Vec<&str> {
+    let label = &step.event.label;
+    let name = label.split_once('(').map_or(label.as_str(), |(name, _)| name);
+    [name].into_iter().chain(arguments(label).into_iter().filter_map(variant)).collect()
+}
+
+/// Returns the arguments in the label of an action.
+fn arguments(label: &str) -> Vec<&str> {
+    let listed = label.split_once('(').and_then(|(_, rest)| rest.strip_suffix(')'));
+    listed.map_or(Vec::new(), list_items)
 }
 
 /// Whether a step changes a variable of `agent` other than its channels.
@@ -189,9 +234,7 @@ fn advance_set<'a>(
     step: usize,
     label: Option<&str>,
 ) -> Vec<Element<'a>> {
-    let listed = label.and_then(|label| label.split_once('(')?.1.strip_suffix(')'));
-    let arguments = listed.map_or(Vec::new(), list_items);
-
+    let arguments = label.map_or(Vec::new(), arguments);
     let mut taken = Vec::new();
     for member in &*held {
         // A number or a component among the arguments is rarely a message.
