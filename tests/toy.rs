@@ -158,13 +158,10 @@ impl Model for Counters {
 
     fn define(&mut self, text: &SourceFile, _: Option<Kind>) -> Defined {
         let id = PropertyId::new(self.properties.len());
-        // A rule or a blank line is a valid declaration too, but adds no property.
-        match self.declare(&text.text, None) {
-            Some(()) if self.properties.len() > id.index() => {
-                Defined { property: Some(id), diagnostics: Vec::new() }
-            }
-            _ => Defined { property: None, diagnostics: vec![malformed(Span::new(0, text.text.len()))] },
+        if self.declare(&text.text, None).is_some() && self.properties.len() > id.index() {
+            return Defined { property: Some(id), diagnostics: Vec::new() };
         }
+        Defined { property: None, diagnostics: vec![malformed(Span::new(0, text.text.len()))] }
     }
 
     fn engines(&self) -> Vec<&'static str> {
