@@ -141,12 +141,14 @@ fn ltl_has_the_fairness_of_liveness_properties() {
 
 #[test]
 fn a_cycle_says_that_values_are_not_chosen_fairly() {
-    let actions = ["action go() when !done { done := any; }", "action go(b: bool) when !done { done := b; }"];
-    for action in actions {
+    for (action, remark) in [
+        ("action go() when !done { done := any; }", "could leave the cycle"),
+        ("action go(b: bool) when !done { done := b; }", "declare `fair strong each go;`"),
+    ] {
         let text =
             format!("component P {{ }} system many P; var done: bool = false; {action} fair strong go;");
         let results = check(&text, 1, &["live ends = !done ~> done".to_owned()]).unwrap();
-        assert!(format!("{:?}", results[0]).contains("could leave the cycle"), "{text}");
+        assert!(format!("{:?}", results[0]).contains(remark), "{text}");
     }
 }
 

@@ -161,7 +161,7 @@ fn definition_or_procedure(start: Span, input: Input<'_>) -> ParseResult<'_, Ite
     let has_parentheses = input.at(Symbol::LeftParen) || input.at(Symbol::LeftBrace);
     let (input, parameters) = if has_parentheses { parameter_list(input)? } else { (input, Vec::new()) };
 
-    if input.at(Symbol::LeftBrace) {
+    if input.at(Symbol::LeftBrace) && !is_expression_in_braces(input) {
         let (input, body) = block(input, 0)?;
         return Ok((
             input,
@@ -170,6 +170,15 @@ fn definition_or_procedure(start: Span, input: Input<'_>) -> ParseResult<'_, Ite
     }
     let (input, definition) = definition(start, name, parameters, input)?;
     Ok((semicolon(input)?.0, Item::Definition(definition)))
+}
+
+/// Whether the braces that come next hold no statement, but an expression, as in a predicate of Cubicle.
+fn is_expression_in_braces(open: Input<'_>) -> bool {
+    let mut input = open.advance();
+    while !input.is_at_end() && !matches!(input.word(), "}" | "{" | ";" | ":=" | "+=" | "-=") {
+        input = input.advance();
+    }
+    input.at(Symbol::RightBrace) && !open.is_ahead(1, Symbol::RightBrace)
 }
 
 /// Parses `= e`, in the `const` or `def` that begins at `start`.

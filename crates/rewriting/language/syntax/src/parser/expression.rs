@@ -113,6 +113,7 @@ fn climb(input: Input<'_>, least: Level, depth: usize) -> ParseResult<'_, Expres
                 let (rest, set) = climb(rest, Level::Sum, depth + 1)?;
                 (rest, Kind::In(Box::new([left, set])))
             }
+            Infix::Is if rest.is_ahead(1, Symbol::Dot) => return rest.fail(qualified_variant(rest)),
             Infix::Is => (rest.advance(), Kind::Is(Box::new(left), rest.ident())),
             Infix::Binary(PLUS) if matches!(left.kind, Kind::Count(_)) => {
                 sum(left, input, depth).map(|(rest, total)| (rest, total.kind))?
@@ -381,6 +382,13 @@ pub(super) fn begins_match(input: Input<'_>) -> bool {
         && !matches!(rest.word(), "then" | "else")
 }
 
+/// Returns the diagnostic for `Msg.reply` in the place of `reply`.
+fn qualified_variant(input: Input<'_>) -> Diagnostic {
+    let message = format!("expected a variant, found {} and `.`", input.found());
+    let help = "name the variant without its type, as in `m is reply` or `reply {id: 2}`";
+    input.diagnose(&codes::UNEXPECTED, message, "").help(help)
+}
+
 /// Returns the diagnostic for `match`.
 pub(super) fn no_match(input: Input<'_>) -> Diagnostic {
     input.diagnose(&codes::UNEXPECTED, "there is no `match`", "").help(hints::MATCH)
@@ -504,6 +512,9 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         TokenKind::Name if rest.at(Symbol::Plus) && has_several_arguments(rest.advance()) => {
             let (rest, arguments) = bracketed(rest.advance(), Symbol::RightParen, depth)?;
             Ok((rest, Kind::Closure(input.ident(), arguments)))
+        }
+        TokenKind::Name if rest.at(Symbol::Dot) && begins_record(rest.advance().advance()) => {
+            input.fail(qualified_variant(input))
         }
         TokenKind::Name if begins_record(rest) => {
             let (after, fields) =

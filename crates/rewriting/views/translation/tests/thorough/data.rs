@@ -61,7 +61,7 @@ fn declarations_of_other_languages_get_a_fix() {
         ("const N: 3;", ":", "`const N = 3;`"),
         ("VARIABLES x, y", "VARIABLES", "`var flag"),
         ("var a: array [P] of bool;", "[", "`var seen[Proc]"),
-        ("type T = A | B;", "|", "{idle, busy}"),
+        ("type T = A(bool) | B;", "(", "`type Msg = request {"),
         ("enum T {a, b};", "enum", "{idle, busy}"),
         ("def p(i: P) { true }", "{", "`def waits("),
         ("transition t(i) requires { b } { b := 1; }", "transition", "`action enter("),

@@ -52,6 +52,9 @@ pub(crate) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
                     _ if name.text == NAT || name.text == INT => {
                         Some("nothing has this type; use the type of a variable".to_owned())
                     }
+                    _ if let Some((Global::Variant(_, ty), _)) = protocol.names.globals.get(&name.text) => {
+                        Some(format!("the type of this variant is `{ty}.{}`", name.text))
+                    }
                     "int" | "integer" | "nat" | "byte" => {
                         Some("use `nat`, `int`, or a range such as `-3..3`".to_owned())
                     }

@@ -54,8 +54,9 @@ impl Scope<'_> {
         }
 
         let procedures = globals.iter().filter(|(_, (global, _))| matches!(global, Global::Procedure(_)));
-        let help = did_you_mean(&name.text, procedures.map(|(name, _)| name.as_str()))
-            .unwrap_or_else(|| format!("declare it, as in `def {}(p: Proc) {{ … }}`", name.text));
+        let help = did_you_mean(&name.text, procedures.map(|(name, _)| name.as_str())).unwrap_or_else(|| {
+            format!("declare it, as in `def {}(p: Proc) {{ … }}`; an action cannot be called", name.text)
+        });
         let message = format!("unknown procedure `{}`", name.text);
         Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared").help(help)
     }
