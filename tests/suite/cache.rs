@@ -93,7 +93,6 @@ fn compare_random(name: &str, count: u64, users: Users, text: impl Fn(u64) -> St
         let settings = Settings { fairness: Some(Fairness::Weak), schedule, ..Settings::default() };
         compare(SourceFile::new(name, text(seed)), &settings, users, &mut tally);
     }
-    eprintln!("{name} {tally:?}");
     assert_enough!(tally.systems >= 30, "{name}: {tally:?}");
     tally
 }
@@ -128,7 +127,6 @@ fn corpus_models(users: Users, short: u64) {
     for entry in every(short, 1, valid) {
         compare(SourceFile::clone(&entry.source), &entry.case.configuration.settings, users, &mut tally);
     }
-    eprintln!("{tally:?}");
     assert_enough!(tally.systems >= 200 / short as usize, "{tally:?}");
 }
 
