@@ -350,7 +350,10 @@ pub fn lift(
 
         let mut steps = interpreter.steps_toward(&state, &interpreter.known(&state), &next)?.into_iter();
         let is_alike = |step: &Step| {
-            step.origin == command.origin && step.components(interpreter.instance) == command.arguments
+            // In an interned instance, a number is no component, but `each` still distinguishes it.
+            step.origin == command.origin
+                && step.components(interpreter.instance) == command.arguments
+                && step.label(interpreter.instance).values == command.values
         };
         let Some(step) = steps.find(|step| is_alike(step) && step.target.as_ref().is_ok_and(is_next)) else {
             return Ok(Err(Bug::new(format!(

@@ -286,7 +286,7 @@ fn no_verdict_about_optional_values_is_refuted() {
 
 #[test]
 fn no_verdict_about_variants_and_procedures_is_refuted() {
-    numbers(random::messages::small_text, seeds(30, 1_100), 6);
+    numbers(random::messages::small_text, seeds(30, 1_250), 6);
 }
 
 #[test]
