@@ -216,12 +216,13 @@ fn only_a_member_of_the_set_must_end_the_wait() {
 fn strong_fairness_to_each_value_needs_a_finite_set_that_does_not_grow() {
     let items = |step: &str| {
         format!(
-            "var n: nat = any; action step() {{ {step} }} action serve(j: nat) when j == n {{ done := true; }}
-             fair strong each serve;"
+            "var n: nat = any; var offered: set of nat = {{}}; action step(k: nat) {{ {step} }}
+             action serve(j: nat) when j == n {{ done := true; }} fair strong each serve;"
         )
     };
-    served(&items("x := !x;"), "j <= n", Assumed::Strong).unwrap();
+    served(&items("n := k;"), "j in offered", Assumed::Strong).unwrap();
 
-    assert_rejected(served(&items("n += 1;"), "j <= n", Assumed::Strong), "lemma 0 for `step`");
-    assert_rejected(served(&items("n += 1;"), "true", Assumed::Strong), "infinitely many values");
+    let growing = items("n := k; offered += k;");
+    assert_rejected(served(&growing, "j in offered", Assumed::Strong), "lemma 0 for `step`");
+    assert_rejected(served(&growing, "true", Assumed::Strong), "infinitely many values");
 }
