@@ -108,7 +108,7 @@ fn slow_nine_of_ten_runs_find_a_bug_behind_a_capacity() {
 
     let mut missed = Vec::new();
     for ((file, property), seed) in bugs.into_iter().cartesian_product(1..=5) {
-        let text = corpus::read_case(&format!("capacities/{file}")).text;
+        let text = corpus::read_case(&format!("rewriting/capacities/{file}")).text;
         let text = text.replace("const BUG = 0;", "const BUG = 1;").replace("const K = 2;", "const K = 8;");
 
         let options = Options { seed, ..Options::default() };
