@@ -10,9 +10,10 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::{panic, thread};
 
 use itertools::Itertools;
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, STACK_BYTES};
 use paramcheck_rewriting_protocol::lower::slice::Slice;
 use paramcheck_rewriting_protocol::lower::{Lowered, lower};
 use paramcheck_rewriting_protocol::model::Protocol;
@@ -74,7 +75,7 @@ pub fn main() -> ExitCode {
         [flag] if flag == "--version" => {
             Ok((ACCEPTED, format!("paramcheck-certify {}", env!("CARGO_PKG_VERSION"))))
         }
-        _ => arguments(words).and_then(|arguments| run(&arguments)),
+        _ => arguments(words).and_then(run_on_a_large_stack),
     };
 
     let (code, written) = match result {
@@ -83,6 +84,14 @@ pub fn main() -> ExitCode {
     };
     // A verdict that cannot be printed must not count as a success.
     ExitCode::from(if written.is_ok() { code } else { BAD_INPUT })
+}
+
+/// The stack of the main thread depends on the platform, and can be too small for the deepest valid model.
+fn run_on_a_large_stack(arguments: Arguments) -> Result<(u8, String), String> {
+    let builder = thread::Builder::new().stack_size(STACK_BYTES);
+    let spawned = builder.spawn(move || run(&arguments));
+    let worker = spawned.map_err(|error| format!("error: cannot start a thread: {error}"))?;
+    worker.join().unwrap_or_else(|payload| panic::resume_unwind(payload))
 }
 
 fn arguments(words: Vec<OsString>) -> Result<Arguments, String> {

@@ -61,6 +61,23 @@ fn a_certificate_is_accepted() {
 }
 
 #[test]
+fn a_deep_model_does_not_overflow_the_stack() {
+    let model = format!("{MODEL} error deep = {}deadlock{};", "(".repeat(90), ")".repeat(90));
+    let call = Call::new(&model, CERTIFICATE);
+
+    let mut command = program();
+    if cfg!(unix) {
+        // On Windows, the main thread has 1 MiB.
+        command = Command::new("sh");
+        command.args(["-c", "ulimit -s 1024 && exec \"$0\" \"$@\""]).arg(program().get_program());
+    }
+    command.arg(call.path("model.rs")).arg(call.path("certificate.json"));
+
+    let (code, _, errors) = result(command.output_watched().expect("the program runs"));
+    assert_eq!((code, errors.as_str()), (0, ""));
+}
+
+#[test]
 fn the_warnings_of_the_model_and_of_a_definition_are_printed() {
     let call = Call::new(&format!("{MODEL} error never = wsks {{ ex1 x: false }};"), CERTIFICATE);
     let (code, _, errors) = call.run::<&str>(&[]);
