@@ -24,6 +24,7 @@ pub mod verdicts;
 
 use std::path::Path;
 use std::sync::Arc;
+use std::thread;
 
 use paramcheck_base::limits::Budget;
 pub use paramcheck_explicit::cluster::simulate;
@@ -33,6 +34,14 @@ use paramcheck_text::source::SourceFile;
 /// The root of the repository.
 pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap()
+}
+
+/// Runs `work` on a stack of 8 MiB. Unoptimized, the deepest valid model needs more than the stack of a test.
+///
+/// The program has far more, but a recursion without a limit should still overflow.
+pub fn on_a_large_stack<T: Send>(work: impl FnOnce() -> T + Send) -> T {
+    let builder = thread::Builder::new().stack_size(8 << 20);
+    thread::scope(|scope| builder.spawn_scoped(scope, work).unwrap().join().unwrap())
 }
 
 /// The model of a text, in the language that the extension of `name` indicates.

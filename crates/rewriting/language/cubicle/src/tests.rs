@@ -1,5 +1,4 @@
 use std::collections::BTreeMap;
-use std::thread;
 
 use itertools::Itertools;
 use paramcheck_base::random::Random;
@@ -34,9 +33,7 @@ fn examples() -> Vec<(String, String)> {
 /// lowering the tree.
 fn lowering_errors(imported: &Imported) -> Vec<Diagnostic> {
     let text = imported.print();
-    // Without optimization, that parser needs more stack than a test has.
-    let builder = thread::Builder::new().stack_size(8 << 20);
-    let parsed = thread::scope(|scope| builder.spawn_scoped(scope, || parse(&text)).unwrap().join().unwrap());
+    let parsed = paramcheck_test_support::on_a_large_stack(|| parse(&text));
     assert_eq!(parsed.diagnostics, [], "{text}");
     assert_eq!(shape(&parsed.model), shape(&imported.model), "{text}");
     assert_eq!(parsed.comments.len(), imported.comments.len(), "{text}");

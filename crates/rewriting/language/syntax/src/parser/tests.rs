@@ -257,8 +257,7 @@ fn bounds_are_64_bit_numbers() {
 
 #[test]
 fn nesting_is_bounded() {
-    // The program parses on its main thread, whose stack is larger than that of a test.
-    std::thread::Builder::new().stack_size(8 << 20).spawn(read_nested_conditions).unwrap().join().unwrap();
+    paramcheck_test_support::on_a_large_stack(read_nested_conditions);
 }
 
 fn read_nested_conditions() {

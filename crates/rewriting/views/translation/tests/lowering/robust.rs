@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use paramcheck_rewriting_protocol::lower::Lowered;
+use paramcheck_test_support::on_a_large_stack;
 use paramcheck_text::reading::Ident;
 
 use super::{NODE, codes, load};
@@ -108,9 +109,9 @@ fn errors_that_are_deep_after_inlining() {
     for i in 0..MANY {
         writeln!(text, "error e{} = !e{i};", i + 1).unwrap();
     }
-    assert_eq!(codes(&text), ["E0229"]);
+    assert_eq!(on_a_large_stack(|| codes(&text)), ["E0229"]);
     let cycle = text.replace("error e0 = deadlock", &format!("error e0 = e{MANY}"));
-    assert_eq!(codes(&cycle), ["E0229"]);
+    assert_eq!(on_a_large_stack(|| codes(&cycle)), ["E0229"]);
 }
 
 #[test]

@@ -230,8 +230,7 @@ fn a_condition_with_a_brace_is_not_mistaken_for_a_component() {
 /// Texts that would overflow a stack or take quadratic time if the parser were careless.
 #[test]
 fn large_monotonous_texts_are_read() {
-    // The program parses on its main thread. Unoptimized, the deepest nesting takes half of that stack.
-    std::thread::Builder::new().stack_size(8 << 20).spawn(read_large_texts).unwrap().join().unwrap();
+    paramcheck_test_support::on_a_large_stack(read_large_texts);
 }
 
 fn read_large_texts() {
