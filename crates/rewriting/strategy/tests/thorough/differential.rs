@@ -20,7 +20,7 @@ use paramcheck_rewriting_test_support::random::protocol as random;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_test_support::{Context, nets};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
-use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
 
 /// The number of states of one instance after which the reference interpreter stops.
 const MAX_STATES: usize = 120;
@@ -212,15 +212,19 @@ fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
 fn engine_agrees_with_interpreter(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
     let mut counts = Counts::default();
     for seed in seeds {
+        // Only the fixed seeds count, since fresh ones can lack a rare feature by chance.
+        let counts = if is_fresh(seed) { &mut Counts::default() } else { &mut counts };
+
         let (text, protocol) = random::protocol(seed, fragment);
         let _context = Context(seed, &text);
         for size in [if seed % 8 == 0 { 1 } else { 2 }, if seed % 8 == 1 { 4 } else { 3 }] {
             let all = nets(&protocol.architecture, size).collect_vec();
             if !all.is_empty() {
-                compare_instance(&protocol, &all[(seed / 8) as usize % all.len()], &mut counts);
+                compare_instance(&protocol, &all[(seed / 8) as usize % all.len()], counts);
             }
         }
     }
+
     let Counts { instances, nontrivial, complete, with_faults, with_deadlocks, with_sorts, .. } = counts;
     let is_rare = |count: usize| count * 25 < instances;
     let has_sorts = fragment != Fragment::Relational || !is_rare(with_sorts);

@@ -9,7 +9,7 @@ use paramcheck_rewriting_strategy::schedule::method_names;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_test_support::{Context, random};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_test_support::scale::{assert_enough, is_fresh, seeds};
 
 use super::harness::Case;
 use super::oracles::{Search, replays};
@@ -72,7 +72,8 @@ fn compare(cases: Vec<Case>) {
         }
     }
 
-    assert_enough!(known >= cases.len() / 2, "only {known} violations");
+    let fixed = cases.iter().filter(|case| !is_fresh(case.seed)).count();
+    assert_enough!(known >= fixed / 2, "only {known} violations");
     assert_enough!(4 * found >= 3 * known, "the swarm finds {found} of {known} violations");
     assert_enough!(4 * simulated >= known, "simulation finds {simulated} of {known} violations");
 }
