@@ -131,7 +131,12 @@ fn respelled(text: &str, gaps: &[u8]) -> String {
             11 => "\r\n\r\n".to_owned(),
             _ => " ".to_owned(),
         };
+        // A division and a comment would merge into `//`.
+        if output.ends_with('/') && gap.starts_with('/') {
+            output.push(' ');
+        }
         output.push_str(&gap);
+
         let spelling = &text[token.span.start..token.span.end];
         let is_odd = position % 2 == 1;
         output.push_str(match spelling {
