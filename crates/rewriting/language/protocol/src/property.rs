@@ -412,7 +412,7 @@ fn bare_condition(text: &str) -> Diagnostic {
     let message = "this condition could be an invariant or an error condition";
     let quoted = shortened(text.trim());
     Diagnostic::new(&codes::UNEXPECTED, message, Span::new(0, text.len()), "").help(format!(
-        "write 'invariant {quoted}' if it must always hold, or 'error {quoted}' if it must never hold"
+        "write `invariant {quoted}` if it must always hold, or `error {quoted}` if it must never hold"
     ))
 }
 

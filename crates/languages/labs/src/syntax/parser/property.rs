@@ -207,7 +207,7 @@ pub(crate) fn single(input: Input<'_>) -> ParseResult<'_, Property> {
     let is_nameless = !input.is_ahead(1, Symbol::Equal) && !input.is_ahead(1, Symbol::Colon);
     if is_nameless && !input.is_at_end() {
         let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
-        return input.fail(nameless(input).help(format!("name it: 'NAME = {}'", shortened(text.trim_end()))));
+        return input.fail(nameless(input).help(format!("name it: `NAME = {}`", shortened(text.trim_end()))));
     }
     let (input, property) = property(input)?;
     let input = input.skip(Symbol::Semicolon);

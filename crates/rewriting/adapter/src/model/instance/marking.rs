@@ -17,7 +17,7 @@ pub(crate) fn parse_marking(system: &System, net: &Net, text: &str) -> Result<Ma
     let mut assigned = FxHashSet::default();
     for part in text.trim().split_terminator(',').map(str::trim) {
         let (name, state) = part.split_once('=').ok_or_else(|| {
-            let help = "write a list such as 'Phil#1=eat, Fork#2=busy'";
+            let help = "write a list such as `Phil#1=eat,Fork#2=busy`";
             invalid(format!("--marking: expected COMPONENT=STATE, found `{part}`"), help.to_owned())
         })?;
 

@@ -11,7 +11,7 @@ use crate::vocabulary::{Symbol, TokenKind};
 pub(super) fn nameless(input: Input<'_>, keyword: &str) -> Diagnostic {
     let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
     let message = format!("expected a name for the property, found {}", input.found());
-    let help = format!("add a name: '{keyword}NAME = {}'", shortened(text.trim_end()));
+    let help = format!("add a name: `{keyword}NAME = {}`", shortened(text.trim_end()));
     input.diagnose(&codes::UNEXPECTED, message, "expected a name and `=`").help(help)
 }
 

@@ -161,7 +161,7 @@ fn a_definition_may_be_given_alone() {
         let (_, diagnostics) = parse_safety(text, SafetyKind::Error);
         let formula = text.split("  //").next().unwrap();
         let [diagnostic] = &diagnostics[..] else { panic!("{text}: {diagnostics:?}") };
-        assert!(diagnostic.help.as_ref().unwrap().contains(&format!("'NAME = {formula}")), "{diagnostic:?}");
+        assert!(diagnostic.help.as_ref().unwrap().contains(&format!("`NAME = {formula}")), "{diagnostic:?}");
     }
     let (definition, diagnostics) = parse_safety("crowd = #busy = 2", SafetyKind::Error);
     assert!(definition.is_some() && diagnostics.len() == 1);
