@@ -50,11 +50,16 @@ const FOR_MODELS: Allowance = Allowance { time: Duration::from_secs(400), memory
 const FOR_RANDOM: Allowance = Allowance { time: Duration::from_secs(60), memory: 24 << 20 };
 
 /// The queries on the corpus for which MONA is known to run out of memory.
-const TOO_LARGE: [&str; 3] = [
+const TOO_LARGE: [&str; 5] = [
     "examples/trees/combining-tree.rws, deadlock by at-most:2",
+    "examples/trees/combining-tree.rws, deadlock by exactly:2",
+    "examples/trees/combining-tree.rws, two_inside by at-most:2",
     "tests/cases/rewriting/topologies/tree3-wave.rws, deadlock by at-least:2",
     "tests/cases/rewriting/classic/dining-cryptographers.rws, deadlock by trap, mutex, siphon",
 ];
+
+/// The query on the corpus that neither engine decides, so there is nothing to compare.
+const TOO_HARD: &str = "examples/trees/combining-tree.rws, two_inside by exactly:2";
 
 /// Every kind alone, Bozga and Iosif's pair, and all together.
 fn choices() -> Vec<Vec<InvariantKind>> {
@@ -249,7 +254,9 @@ fn engines_agree_on_all_models() {
     let models = corpus();
     let cases = models.iter().flat_map(|(name, system)| cases(name, system, &choices()));
     // The strides are coprime to the number of choices, so every choice is sampled.
-    let cases: Vec<_> = every(163, 7, cases).enumerate().collect();
+    let mut cases: Vec<_> = every(163, 7, cases).enumerate().collect();
+    cases.retain(|(_, case)| case.about() != TOO_HARD);
+
     let tally = for_each(&cases, |(number, case), tally| {
         compare(case, is_long() && number % 9 == 0, FOR_MODELS, tally);
     });
