@@ -127,7 +127,7 @@ var net: set of Note = {};
 component Node { }
 action send(n: Node) when net == {} { net += {src: n}; }
 system many Node;
-invariant quiet = net == {} | T == 0 | #Node * #Node < 42 * 42;
+invariant quiet = net == {} | T == 0 | #Node * #Node < 70 * 70;
 `;
 
 scenario("an unknown property is checked at a fixed size with one click", async (page) => {
@@ -135,7 +135,11 @@ scenario("an unknown property is checked at a fixed size with one click", async 
   await upload(page, "Open a file", "crowd.rws", CROWD);
   await open(page, "quiet", "unknown");
   await press(page, "Check a fixed size");
-  await see(page, ".fixed-size", "quiet fails with 42 Node and T = 1");
+  await see(page, ".fixed-size", "quiet holds, for all instances with 42 Node");
+
+  await page.locator(".fixed-size .row select").first().selectOption("70");
+  await press(page, "Check a fixed size");
+  await see(page, ".fixed-size", "quiet fails with 70 Node and T = 1");
   await slider(page, "Step").press("End");
   await see(page, ".fixed-size .shared .is-changed", "{{src: Node#1}}");
   await shoot(page, "protocol-fixed-size");
