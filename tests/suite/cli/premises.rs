@@ -79,3 +79,51 @@ fn the_scope_states_that_init_excludes_instances() {
     assert_eq!(assumption(&distinct("0..999"), "-p t"), "initial-state");
     assert_eq!(assumption(&distinct("Id"), "-p t"), Value::Null);
 }
+
+/// The worker's last step always has a runtime error, while the timer keeps the system from a deadlock.
+#[test]
+fn no_search_takes_a_runtime_error_for_a_dead_end() {
+    let steps = [
+        "{ w.n += 1; }",
+        "{ assert w.n < 2; w.n := (w.n + 1) % 3; }",
+        "when w.n < 2 | to.n == 0 { w.n := (w.n + 1) % 3; }",
+    ];
+    let ticks = ["{ is_on := !is_on; }", "{ now += 1; }"];
+    let scopes = ["", "--size 2", "--size 2 --simulate 5 --max-steps 2"];
+    for (step, tick, scope) in itertools::iproduct!(steps, ticks, scopes) {
+        let model = format!(
+            "var to: Worker? = none; var now: nat = 0; var is_on: bool = false;
+             component Worker {{ var n: 0..2 = 0; }}
+             action work(w: Worker) {step}
+             action tick() {tick}
+             system many Worker; live again = forall w in Worker: possible w.n != 2;"
+        );
+        for property in ["local_deadlock", "again"] {
+            let result = result(&model, &format!("-p {property} --max-states 2000 {scope}"));
+            assert_eq!(result["unknown"]["reason"], "runtime-error", "{step} {tick} {scope}: {result}");
+        }
+    }
+}
+
+/// Sets of values show that the worker is stuck, since they disregard these errors.
+#[test]
+fn a_dead_end_before_a_runtime_error_has_a_note() {
+    let blocks = [
+        "w.n += step;",
+        "to.n := 1;",
+        "w.seen[w.n] := true;",
+        "if w.n < 2 { w.n += 1; } else { assert false; }",
+    ];
+    for (block, property) in itertools::iproduct!(blocks, ["local_deadlock", "again"]) {
+        let model = format!(
+            "var to: Worker? = none; var step: 0..1 = 0;
+             component Worker {{ var n: 0..2 = 2; var seen[0..1]: bool = false; }}
+             action work(w: Worker) {{ {block} }}
+             action tick() {{ step := 1 - step; }}
+             system many Worker; live again = forall w in Worker: possible w.n != 2;"
+        );
+        let result = result(&model, &format!("-p {property} --size 2 --simulate 5 --max-steps 2"));
+        assert_eq!(result["verdict"], "violated", "{block}: {result}");
+        assert!(result.to_string().contains("the run can go on to a runtime error"), "{block}: {result}");
+    }
+}

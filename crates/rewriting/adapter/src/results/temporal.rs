@@ -13,6 +13,7 @@ use paramcheck_rewriting_rules::live;
 use paramcheck_rewriting_rules::live::{Liveness, Places, Strength};
 use paramcheck_rewriting_strategy::fairness::granted;
 use paramcheck_rewriting_strategy::instances::cycle::Cycle;
+use paramcheck_rewriting_strategy::instances::stuck::leads_to_fault;
 use paramcheck_rewriting_strategy::instances::temporal::{Lasso, Refutation};
 use paramcheck_rewriting_unfolding::marking::Marking;
 use paramcheck_rewriting_unfolding::net::ComponentId;
@@ -86,6 +87,13 @@ pub(crate) fn refuted(
         }
         remarks.extend(final_suggestions(&interpreter, local, [&first, &last], stuck));
     }
+
+    let interpreter = &Interpreter::new(instance, &budget.for_evidence());
+    if temporal.is_possibility() && leads_to_fault(interpreter, &last) == Ok(true) {
+        remarks
+            .push("the run can go on to a runtime error, which may be the cause; check `fault`".to_owned());
+    }
+
     model.state_fairness(temporal, &mut scope);
     let result =
         CheckResult { remarks, advice, details, ..CheckResult::new(property.clone(), scope, trace.into()) };

@@ -1,8 +1,8 @@
 //! Decides whether a target can still be reached from one state. That is the goal of `possible`, or a change of a component.
 //!
 //! Two tests complement each other. [`ValueSets`] need no search and ignore the bounds, but forget how variables are
-//! related. The search of all continuations is exact, unless it reaches an open state. It also rechecks the first test
-//! on the nearest states, by the reference semantics.
+//! related. The search of all continuations is exact, unless it reaches an open state or a runtime error, either of which
+//! may hide a way to the target. It also rechecks the first test on some states, by the reference semantics.
 
 use std::collections::VecDeque;
 
@@ -91,19 +91,6 @@ impl StuckTest {
         Ok(first_excluded(interpreter, state, &targets)?.map(|position| component_of(targets[position])))
     }
 
-    /// Whether sets of values show that `component` is stuck.
-    ///
-    /// # Errors
-    /// The interpreter's budget is exhausted.
-    pub fn is_stuck(
-        &self,
-        interpreter: &Interpreter<'_>,
-        state: &State,
-        component: ComponentId,
-    ) -> Result<bool, Stop> {
-        Ok(first_excluded(interpreter, state, &self.targets_of(Some(component)))?.is_some())
-    }
-
     /// Decides by both tests whether `component`, or else some component, is stuck.
     ///
     /// # Errors
@@ -178,6 +165,8 @@ pub(super) fn judge(
     let fates = decide(interpreter, state, targets, Effort::Complete)?;
     Ok(if fates.contains(&Fate::Unreachable) {
         Truth::Violated
+    } else if fates.contains(&Fate::Faulty) {
+        Truth::Undecided("a continuation of the run has a runtime error".to_owned())
     } else if fates.contains(&Fate::Doubtful) {
         undecided()
     } else if fates.is_empty() {
@@ -187,20 +176,35 @@ pub(super) fn judge(
     })
 }
 
+/// Whether a brief search finds a runtime error in a continuation from `state`.
+///
+/// # Errors
+/// The interpreter's budget is exhausted.
+pub fn leads_to_fault(interpreter: &Interpreter<'_>, state: &State) -> Result<bool, Stop> {
+    if !interpreter.instance.protocol.can_fault() {
+        return Ok(false);
+    }
+    let never = Target::from(truth(false));
+    Ok(explore(interpreter, state, &[&never], Effort::Brief)? == [Fate::Faulty])
+}
+
 /// The answer to the question whether a target can be reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     Reachable,
     Unreachable,
+    /// The search has ended early, or the bounds may hide a step.
     Doubtful,
+    /// The search has not reached the target, but a runtime error.
+    Faulty,
 }
 
 /// The extent of a search.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effort {
-    /// All continuations, unless one reaches an open state.
+    /// All continuations, unless one reaches an open state or a runtime error.
     Complete,
-    /// The nearest states.
+    /// As many states as [`MAX_OPTIONAL_VALUES`] allows.
     Brief,
 }
 
@@ -244,7 +248,8 @@ fn decide(
                     );
                     fates[position] = fate;
                 }
-                Fate::Unreachable => fates[position] = fate,
+                Fate::Faulty if fates[position] == Fate::Unreachable => {}
+                Fate::Unreachable | Fate::Faulty => fates[position] = fate,
             }
         }
     }
@@ -266,6 +271,7 @@ fn explore(
     let mut fates = vec![Fate::Reachable; targets.len()];
     let mut pending = (0..targets.len()).collect_vec();
     let mut is_exact = true;
+    let mut has_fault = false;
     let mut generated = 0;
 
     let mut seen = FxHashSet::from_iter([interpreter.observation(start, unobserved)]);
@@ -297,16 +303,29 @@ fn explore(
         if pending.is_empty() {
             break;
         }
+        if steps.iter().any(|step| step.target.is_err()) {
+            has_fault = true;
+            effort = Effort::Brief;
+        }
 
         for target in steps.into_iter().flat_map(|step| step.target) {
             if seen.insert(interpreter.observation(&target, unobserved)) {
+                // A step may be cheap to evaluate in a huge state. This charge makes the work limit the memory too.
+                interpreter.spend(target.len())?;
                 stack.push(instance.with_values_of(target, unobserved, &state));
             }
         }
     }
 
+    let unreached = if has_fault {
+        Fate::Faulty
+    } else if is_exact {
+        Fate::Unreachable
+    } else {
+        Fate::Doubtful
+    };
     for position in pending {
-        fates[position] = if is_exact { Fate::Unreachable } else { Fate::Doubtful };
+        fates[position] = unreached;
     }
     Ok(fates)
 }

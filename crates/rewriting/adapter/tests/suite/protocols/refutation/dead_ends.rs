@@ -5,6 +5,7 @@ use std::collections::{HashSet, VecDeque};
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
+use paramcheck_interface::Truth;
 use paramcheck_rewriting_protocol::instance::{Instance, Representation, State, signature};
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::lower;
@@ -12,6 +13,7 @@ use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, ValueSets};
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
+use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
 use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_test_support::{Context, random};
@@ -231,6 +233,59 @@ fn no_larger_bound_refutes_sets_of_values() {
 #[ignore = "takes a minute"]
 fn slow_no_larger_bound_refutes_sets_of_values_on_many_models() {
     compare(1..=1_600, 1_000);
+}
+
+/// The worker's only step is too far away for a search, and always has a runtime error.
+#[test]
+fn a_runtime_error_blocks_no_step_in_sets_of_values() {
+    let steps = [
+        "{ w.n += 1; }",
+        "{ assert false; w.n := 0; }",
+        "{ w.n := w.n / k; }",
+        "{ w.n := to.n; }",
+        "{ if seen[k + 2] { w.n := 0; } }",
+        "& to.n == 0 { w.n := 0; }",
+        "& (k == 1 | now % 2 == 0 & seen[k + 2]) { w.n := 0; }",
+    ];
+    for step in steps {
+        let text = format!(
+            "var now: nat = 0; var k: -2..1 = 0; var seen[0..1]: bool = false; var to: Worker? = none;
+             component Worker {{ var n: 0..2 = 2; }} system Worker;
+             action tick() {{ now += 1; }}
+             action work(w: Worker) when now > 1000000 {step}"
+        );
+        let protocol = &lower::load(&text).protocol.unwrap();
+        let budget = &Budget::unlimited();
+        let [net, _] = &nets(protocol, 1).unwrap();
+        let instance = &Instance::new(protocol, net, &signature(protocol, []), budget).unwrap();
+        let interpreter = &Interpreter::new(instance, budget);
+
+        let start = interpreter.first_initial_state().unwrap().unwrap();
+        let worker = &targets(instance)[2];
+        let excluded = ValueSets::of(instance, &start).grow(interpreter, Continuation::Any, &[worker]);
+        assert_eq!(excluded, Ok(Vec::new()), "{step}");
+    }
+}
+
+/// The worker waits for a relation, so only a search of a thousand states shows that it is stuck.
+#[test]
+fn the_work_of_a_search_for_a_dead_end_grows_with_the_size_of_a_state() {
+    for (slots, expected) in [(2, Ok(Truth::Violated)), (2_000, Err(Stop::Work))] {
+        let text = format!(
+            "var x, y: 0..999 = 0; var unused[1..{slots}]: bool = false; system Worker;
+             component Worker {{ states waiting, done; init waiting; waiting -> done when x != y; }}
+             action tick() {{ x := (x + 1) % 1000; y := (y + 1) % 1000; }}"
+        );
+        let protocol = &lower::load(&text).protocol.unwrap();
+        let [net, _] = &nets(protocol, 1).unwrap();
+        let instance = &Instance::new(protocol, net, &signature(protocol, []), &Budget::unlimited()).unwrap();
+
+        let budget = &Budget::unlimited().with_work(100);
+        let interpreter = &Interpreter::new(instance, budget);
+        let start = &interpreter.first_initial_state().unwrap().unwrap();
+        let test = StuckTest::new(instance, &LocalDeadlock::new(protocol).unwrap());
+        assert_eq!(test.judge(interpreter, start, None), expected, "{slots}");
+    }
 }
 
 /// The worker can move only when `now` is beyond both bounds, so only forged sets show that it is stuck.

@@ -2,6 +2,9 @@
 //!
 //! A result includes every value that the expression has, without a runtime error, in a state within the sets. An
 //! infinite type has all its values here, whatever the bounds of the instance are.
+//!
+//! An expression that always has a runtime error gets all values of its type, and so does a variable that is assigned only
+//! values outside it. Otherwise, the error would act as a guard, and be reported as a dead end.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -69,6 +72,11 @@ pub(super) fn domain(instance: &Instance<'_>, ty: &Type) -> Values {
         Domain::Sort(_) | Domain::Subset(_) => Values::ALL,
         Domain::Empty => Values::one(NONE),
     }
+}
+
+/// Returns `values`, or all those of the type if a runtime error leaves none.
+fn or_any(values: Values, instance: &Instance<'_>, ty: &Type) -> Values {
+    if values.is_empty() { domain(instance, ty) } else { values }
 }
 
 /// Whether a name of this type is bound to each of its values in turn, and not to all of them at once.
@@ -166,7 +174,7 @@ impl<'a> Evaluator<'a> {
     fn values(&mut self, expression: &Expr) -> Result<Values, Stop> {
         self.interpreter.tick()?;
         let instance = self.interpreter.instance;
-        Ok(match &expression.kind {
+        let values = match &expression.kind {
             // An encoded constant is a reference, whose number depends on the bounds.
             ExprKind::Constant(value)
                 if self.form == Form::Encoded
@@ -208,7 +216,8 @@ impl<'a> Evaluator<'a> {
 
             ExprKind::Member(_) | ExprKind::Formula(_) | ExprKind::Deadlock => Outcomes::BOTH.into(),
             ExprKind::Count(_) => Values::Between(0, ABOVE_ALL),
-        })
+        };
+        Ok(or_any(values, instance, &expression.ty))
     }
 
     fn operands(&mut self, place: &Place) -> Result<Operands, Stop> {
@@ -337,9 +346,10 @@ impl<'a> Evaluator<'a> {
             match statement {
                 Statement::Assign { place, value } => {
                     let operands = self.operands(place)?;
-                    let mut values = domain(instance, &instance.protocol.variables[place.variable].ty);
+                    let ty = &instance.protocol.variables[place.variable].ty;
+                    let mut values = domain(instance, ty);
                     if let Some(value) = value {
-                        values = values.intersection(&self.values(value)?);
+                        values = or_any(values.intersection(&self.values(value)?), instance, ty);
                     }
                     writes.push(Write { variable: place.variable, operands, values });
                 }
