@@ -164,7 +164,7 @@ fn add_weaker_levels(
         let under = fairness::under(strength);
         result
             .remarks
-            .push(format!("the property may also hold {under}; a brief proof attempt was inconclusive"));
+            .push(format!("the property may also hold {under}; that was neither proved nor refuted"));
     }
 
     let refuted: BTreeMap<_, _> =

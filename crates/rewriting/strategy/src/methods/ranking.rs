@@ -1,4 +1,4 @@
-//! Liveness by rankings and helpful actions, under the weakest fairness that suffices.
+//! Liveness by rankings and helpful actions, under the weakest fairness for which a proof is found.
 
 pub mod diagnosis;
 mod discharge;
@@ -74,7 +74,7 @@ enum Guides {
 /// Starts the attempts with one guide after another.
 fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> {
     let mut failed = 0;
-    let mut search = None;
+    let mut search: Option<Search<'s>> = None;
     Box::new(move |task, turn| {
         require(problem.tuning.uses_clauses() && !needs_reduction(problem.subject.protocol))?;
         let guides = match kind {
@@ -87,6 +87,13 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> 
             Guides::Orders if turn.round < ORDERS_ROUND => return Err(Ending::Postponed),
             Guides::Orders => problem.with_orders(task, turn.budget)?,
         };
+
+        // The weaker levels of fairness must not use up all work, if no small instance refutes them.
+        if turn.is_last()
+            && let Some(paused) = &mut search
+        {
+            paused.skip_weaker_levels();
+        }
 
         while let Some(guide) = guides.get(failed) {
             match search.get_or_insert_with(|| Search::new(problem.subject, guide, kind, task)).resume(
@@ -164,6 +171,11 @@ impl<'s> Search<'s> {
 
         let earlier = self.prover.take().expect("a monitor is being tried");
         self.prover.insert(RankingProver::draining(&monitors[0], seed)).samples = earlier.samples;
+    }
+
+    /// Goes on with the fairness that the model grants.
+    fn skip_weaker_levels(&mut self) {
+        self.levels.drain(..self.levels.len() - 1);
     }
 
     fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {

@@ -286,6 +286,22 @@ fn slow_inferred_proofs_survive_a_harmless_edit_and_another_seed() {
     assert_eq!(lost, [""; 0]);
 }
 
+/// Only small instances show that weak fairness does not suffice here, and the edit removes them.
+#[test]
+#[ignore = "it uses the work of all rounds"]
+fn slow_an_unrefuted_fairness_level_loses_no_proof() {
+    let text = Edit::Lopsided.apply(&read("examples/variables/card-payment.rws")).unwrap();
+    assert_eq!(verdicts(&text, &["closes"])["closes"], Verdict::Proved);
+}
+
+/// This proof needs about half of the default work. With some edits, its search is unfinished when the last round
+/// skips the weaker fairness levels.
+#[test]
+#[ignore = "it repeats a proof of ten seconds for each edit"]
+fn slow_a_skipped_fairness_level_loses_no_proof() {
+    assert_eq!(lost_verdicts("tests/cases/rewriting/progress/mcs-lemmas.rws", &["served"]), [""; 0]);
+}
+
 /// The first samples of these models miss many states, so the proofs need cautious candidates and walks from outliers.
 #[test]
 #[ignore = "slow, and needs PARAMCHECK_UPSTREAM"]

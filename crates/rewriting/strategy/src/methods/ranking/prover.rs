@@ -69,6 +69,9 @@ pub struct RankingProver<'a> {
     blocked: usize,
     /// The progress under the fairness of the last call.
     level: Option<Level>,
+    /// The search that a limit has interrupted. It is kept when the fairness level changes, because the obligations of
+    /// an argument do not depend on the fairness.
+    paused: Option<Paused>,
 }
 
 /// The state of a prover that may drop steps.
@@ -86,8 +89,12 @@ struct Level {
     tried: usize,
     /// The argument whose proof a limit has interrupted.
     pending: Option<Argument>,
-    /// The search for that proof, once it has begun.
-    discharge: Option<Discharge>,
+}
+
+/// An unfinished search for the proofs of the obligations of `argument`.
+struct Paused {
+    argument: Argument,
+    discharge: Discharge,
 }
 
 impl<'a> RankingProver<'a> {
@@ -105,6 +112,7 @@ impl<'a> RankingProver<'a> {
             interrupted: None,
             blocked: 0,
             level: None,
+            paused: None,
         }
     }
 
@@ -122,12 +130,7 @@ impl<'a> RankingProver<'a> {
     pub fn prove(&mut self, granted: &Fairness, depth: Depth, budget: &Budget) -> Result<Ranking, NoRanking> {
         metered(budget, SAMPLES, |budget| self.samples.complete(budget))?;
         let last = self.level.take().filter(|level| level.granted == *granted);
-        let mut level = last.unwrap_or_else(|| Level {
-            granted: granted.clone(),
-            tried: 0,
-            pending: None,
-            discharge: None,
-        });
+        let mut level = last.unwrap_or_else(|| Level { granted: granted.clone(), tried: 0, pending: None });
         let result = self.try_arguments(&mut level, depth, budget);
         self.level = Some(level);
         result
@@ -164,19 +167,22 @@ impl<'a> RankingProver<'a> {
             };
 
             level.pending = Some(argument.clone());
-            let discharge = match &mut level.discharge {
-                Some(discharge) => discharge,
-                none => none.insert(self.begin(&argument, &level.granted, depth, budget)?),
+            let mut discharge = match self.paused.take() {
+                Some(paused) if paused.argument == argument => paused.discharge,
+                _ => self.begin(&argument, &level.granted, depth, budget)?,
             };
-            match self.resume(&argument, discharge, budget) {
+            match self.resume(&argument, &mut discharge, budget) {
                 Err(NoRanking::Gap(gap @ (Gap::Lemma(..) | Gap::Enabledness(_)))) => {
                     self.failed.push((argument, gap))
+                }
+                Err(NoRanking::Gap(Gap::Stopped(stop))) => {
+                    self.paused = Some(Paused { argument, discharge });
+                    return Err(stop.into());
                 }
                 other => return other,
             }
 
             level.pending = None;
-            level.discharge = None;
             level.tried += 1;
         }
 
@@ -197,6 +203,7 @@ impl<'a> RankingProver<'a> {
             self.hints = Hints { skipped: self.hints.skipped, ..Hints::default() };
             self.failed.clear();
             self.interrupted = None;
+            self.paused = None;
             self.blocked = 0;
         }
         Ok(())
