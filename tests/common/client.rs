@@ -206,12 +206,17 @@ impl Editor {
     /// The code lenses of a document, once no result is pending. Those that offer a check are omitted.
     #[track_caller]
     pub(crate) fn lenses(&mut self, name: &str) -> Vec<Value> {
+        self.lenses_once(name, |lenses| !lenses.iter().any(is_pending))
+    }
+
+    /// The code lenses of a document, once they meet a condition. Those that offer a check are omitted.
+    #[track_caller]
+    pub(crate) fn lenses_once(&mut self, name: &str, is_wanted: impl Fn(&[Value]) -> bool) -> Vec<Value> {
         loop {
             let before = self.refreshes;
             let mut lenses = self.about("textDocument/codeLens", name).as_array().unwrap().clone();
             lenses.retain(|lens| lens["command"]["command"] != "paramcheck.checkProperty");
-            let is_open = |lens: &Value| lens["command"]["title"].as_str().unwrap().ends_with('…');
-            if !lenses.iter().any(is_open) {
+            if is_wanted(&lenses) {
                 return lenses;
             }
             while self.refreshes == before {
@@ -250,6 +255,11 @@ impl Drop for Editor {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Whether the property of a lens is still being checked. Such a lens may already have a diagnosis.
+pub(crate) fn is_pending(lens: &Value) -> bool {
+    lens["command"]["title"].as_str().unwrap().starts_with("checking ")
 }
 
 /// The next message on a stream.

@@ -106,7 +106,7 @@ fn a_word_half_written_keeps_the_rest() {
 
 #[test]
 fn renaming_preserves_verdicts() {
-    let mut editor = Editor::start(&[]);
+    let mut editor = Editor::start(&["--time-limit", "3600"]);
     for (path, names, fresh) in [
         (RING, &["Node", "Chain", "busy", "idle", "out", "pass", "last", "two_tokens"][..], "fresh"),
         ("examples/philosophers/alt-philo-sym.rws", &["Phil", "Fork", "used", "take", "Chain"], "fresh"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::client::{Editor, place};
+use super::client::{Editor, is_pending, place};
 use super::{RING, text};
 
 /// The verdict of each property.
@@ -163,6 +163,25 @@ fn an_edit_cancels_running_jobs() {
     // A text with errors has no verdicts, not even those of the previous version.
     editor.change("model.rws", json!([{ "text": "component" }]));
     assert_eq!(editor.lenses("model.rws"), Vec::<Value>::new());
+    editor.end();
+}
+
+#[test]
+fn a_lens_has_a_diagnosis_while_its_property_is_pending() {
+    // The property is true but has no proof. Its diagnosis comes in the first round, and all the others follow.
+    let example = text("examples/variables/read-write.rws");
+    let (model, _lemmas) = example.split_once("invariant covered").unwrap();
+    let mut editor = Editor::start(&["--time-limit", "36000"]);
+    editor.open("register.rws", model);
+
+    let has_details = |lens: &Value| lens["command"]["arguments"][0]["name"] == "fresh";
+    let lenses = editor.lenses_once("register.rws", |lenses| lenses.iter().any(has_details));
+    let lens = lenses.iter().find(|lens| has_details(lens)).unwrap();
+    assert_eq!(lens["command"]["title"], "checking fresh … not proved so far");
+    assert!(is_pending(lens), "the other tests would take this lens for a verdict");
+
+    let diagnosis = lens["command"]["arguments"][0]["text"].as_str().unwrap();
+    assert!(diagnosis.contains("`fresh` is not preserved by"), "{diagnosis}");
     editor.end();
 }
 
