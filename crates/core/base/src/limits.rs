@@ -199,8 +199,7 @@ impl Work {
     /// Subtracts `units` from the remaining work. If there is less, none remains, so that every later check fails too.
     fn take(&self, units: u64) -> Result<(), Stop> {
         let Some(left) = &self.0 else { return Ok(()) };
-        let (Ok(before) | Err(before)) =
-            left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| Some(left.saturating_sub(units)));
+        let before = left.update(Ordering::Relaxed, Ordering::Relaxed, |left| left.saturating_sub(units));
         if before >= units { Ok(()) } else { Err(Stop::Work) }
     }
 }

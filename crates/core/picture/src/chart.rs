@@ -65,9 +65,9 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
     }
     let mut lifelines = (0..reader.agents.len()).map(|agent| reader.lifeline(agent)).collect_vec();
     let mut rows = Vec::new();
-    for number in 0..length {
+    for (number, step) in trace.steps.iter().enumerate() {
         if !omitted.contains(&number) {
-            rows.push(reader.row(number..number + 1, Some(&trace.steps[number].event)));
+            rows.push(reader.row(number..number + 1, Some(&step.event)));
         } else if number == omitted.start {
             rows.push(reader.row(omitted.clone(), None));
         }

@@ -220,10 +220,10 @@ impl Encoder<'_, '_> {
         let values = match &theory.fields[source.field].range {
             // The axiom allows no other value. With a case for each, `x + k` would be exponential in k.
             _ if let Some(neighbor) = instance.neighbor(place) => neighbor,
-            range if range.sort().is_none() => range.all(),
-            range => {
-                range.sort().into_iter().fold(NONE, |all, sort| all | Mask::from(self.members(sort)) << 1)
-            }
+            range => match range.sort() {
+                Some(sort) => NONE | Mask::from(self.members(sort)) << 1,
+                None => range.all(),
+            },
         };
         self.lazy_junction(false, bits(values), |encoder, bit| {
             let both = vec![encoder.test(source, 1 << bit, scope), case(encoder, bit)];
