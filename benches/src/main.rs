@@ -19,6 +19,8 @@ use std::process::Command;
 
 use clap::Parser;
 use clap::builder::PossibleValuesParser;
+// Only its features are needed, so that `cargo measure` reuses the build of the tests.
+use paramcheck_test_features as _;
 use paramcheck_test_support::upstream;
 use serde::Deserialize;
 
