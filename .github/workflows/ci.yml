@@ -10,10 +10,13 @@ jobs:
   test:
     runs-on: ubuntu-latest
     # .ci/run installs Debian packages as root.
-    container: rust:1.95-trixie
+    container: rust:1.100-trixie
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
   quick:

@@ -10,9 +10,12 @@ jobs:
   test:
     runs-on: ubuntu-latest
     # .ci/nightly installs Debian packages as root.
-    container: rust:1.95-trixie
+    container: rust:1.100-trixie
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/nightly

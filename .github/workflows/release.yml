@@ -35,6 +35,9 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: rustup update stable
       - run: packaging/build archive wheel
       - name: Test the archive
@@ -96,6 +99,9 @@ jobs:
         with:
           name: ubuntu-latest
           path: editors/vscode
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: npm ci && npx vsce publish --packagePath paramcheck-*.vsix
         working-directory: editors/vscode
         env:
