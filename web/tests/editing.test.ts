@@ -15,10 +15,10 @@ import {
   shoot,
   until,
   upload,
-} from "./support/actions";
-import { ENDLESS, WITH_PARAMETER } from "./support/models";
-import { SCRATCH, read, serve } from "./support/program";
-import { scenario, server, visit } from "./support/session";
+} from "./support/actions.ts";
+import { ENDLESS, WITH_PARAMETER } from "./support/models.ts";
+import { SCRATCH, read, serve } from "./support/program.ts";
+import { scenario, server, visit } from "./support/session.ts";
 
 scenario("a diagnostic is fixed by typing", async (page) => {
   await visit(page, "ring.rs");

@@ -5,9 +5,9 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { count, property, saved, see, settled, shoot, show } from "./support/actions";
-import { read, run, SCRATCH, serve, LONG_TIME_LIMIT } from "./support/program";
-import { scenario, server, visit } from "./support/session";
+import { count, property, saved, see, settled, shoot, show } from "./support/actions.ts";
+import { read, run, SCRATCH, serve, LONG_TIME_LIMIT } from "./support/program.ts";
+import { scenario, server, visit } from "./support/session.ts";
 
 const NAME = `"'><img class=evil src=x onerror=alert(1)>{{script}}#%&.rws`;
 const COMMENT = "// </title></noscript></script><script class=evil>alert(2)</script><!--";

@@ -1,9 +1,9 @@
 /** Tests every screen with a model in each language. */
 import assert from "node:assert/strict";
-import { count, open, press, saved, see, settled, shoot, show, slider, append } from "./support/actions";
-import { MODELS } from "./support/models";
-import { read, run } from "./support/program";
-import { scenario, visit } from "./support/session";
+import { count, open, press, saved, see, settled, shoot, show, slider, append } from "./support/actions.ts";
+import { MODELS } from "./support/models.ts";
+import { read, run } from "./support/program.ts";
+import { scenario, visit } from "./support/session.ts";
 
 for (const { language, path, proved, violated } of MODELS) {
   scenario(`every screen of ${language}`, async (page) => {

@@ -14,8 +14,8 @@ import {
   slider,
   until,
   upload,
-} from "./support/actions";
-import { scenario, server, visit } from "./support/session";
+} from "./support/actions.ts";
+import { scenario, server, visit } from "./support/session.ts";
 
 /** Components without links, with records, references, a set and a large array. */
 const SCHEDULER = `

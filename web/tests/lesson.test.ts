@@ -16,9 +16,9 @@ import {
   slider,
   upload,
   until,
-} from "./support/actions";
-import { read, run } from "./support/program";
-import { scenario, server, visit } from "./support/session";
+} from "./support/actions.ts";
+import { read, run } from "./support/program.ts";
+import { scenario, server, visit } from "./support/session.ts";
 
 scenario("the gallery fills the visible cards and links to a model", async (page) => {
   await page.goto(server.address);

@@ -16,9 +16,9 @@ import {
   slider,
   until,
   upload,
-} from "./support/actions";
-import { LONG_TIME_LIMIT, read, run, SCRATCH } from "./support/program";
-import { scenario, server } from "./support/session";
+} from "./support/actions.ts";
+import { LONG_TIME_LIMIT, read, run, SCRATCH } from "./support/program.ts";
+import { scenario, server } from "./support/session.ts";
 
 /** A stack of at most `DEPTH` items. It overflows only if `DEPTH` is below 2. */
 const STACK = `

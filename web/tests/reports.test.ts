@@ -4,10 +4,10 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
-import { audit, count, open, property, saved, see, settled, shoot, show, slider } from "./support/actions";
-import { MODELS } from "./support/models";
-import { read, run, SCRATCH, LONG_TIME_LIMIT } from "./support/program";
-import { scenario } from "./support/session";
+import { audit, count, open, property, saved, see, settled, shoot, show, slider } from "./support/actions.ts";
+import { MODELS } from "./support/models.ts";
+import { read, run, SCRATCH, LONG_TIME_LIMIT } from "./support/program.ts";
+import { scenario } from "./support/session.ts";
 
 async function openReport(page: Page, paths: string[], output: string) {
   run(

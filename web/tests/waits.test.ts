@@ -16,9 +16,9 @@ import {
   slider,
   until,
   upload,
-} from "./support/actions";
-import { LONG_TIME_LIMIT, read, run, SCRATCH } from "./support/program";
-import { scenario, server } from "./support/session";
+} from "./support/actions.ts";
+import { LONG_TIME_LIMIT, read, run, SCRATCH } from "./support/program.ts";
+import { scenario, server } from "./support/session.ts";
 
 const LOCKS = "examples/deadlocks/ordered-locks.rws";
 const READERS = "tests/cases/rewriting/local/readers.rws";

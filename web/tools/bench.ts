@@ -1,8 +1,8 @@
 /** Implements `web/bench`: breaks a model, fixes it with one keystroke, and times the next verdict. */
-import { append, editor, see, settled } from "../tests/support/actions";
-import { launch } from "../tests/support/chromium";
-import { MODELS } from "../tests/support/models";
-import { serve } from "../tests/support/program";
+import { append, editor, see, settled } from "../tests/support/actions.ts";
+import { launch } from "../tests/support/chromium.ts";
+import { MODELS } from "../tests/support/models.ts";
+import { serve } from "../tests/support/program.ts";
 
 const ROUNDS = 9;
 

@@ -8,12 +8,23 @@ import { extname, join } from "node:path";
 import { after } from "node:test";
 import { gunzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
-import type { Gallery, StreamEvent } from "../../src/api";
-import type { Reply } from "../../src/worker";
-import { append, button, editor, open, press, property, see, shoot, until, upload } from "../support/actions";
-import { ENDLESS, MODELS } from "../support/models";
-import { ROOT, SCRATCH, serve } from "../support/program";
-import { scenario } from "../support/session";
+import type { Gallery, StreamEvent } from "../../src/api.ts";
+import type { Reply } from "../../src/worker.ts";
+import {
+  append,
+  button,
+  editor,
+  open,
+  press,
+  property,
+  see,
+  shoot,
+  until,
+  upload,
+} from "../support/actions.ts";
+import { ENDLESS, MODELS } from "../support/models.ts";
+import { ROOT, SCRATCH, serve } from "../support/program.ts";
+import { scenario } from "../support/session.ts";
 
 const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
 

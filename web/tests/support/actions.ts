@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
-import type { Verdict } from "../../src/api";
-import { ROOT, SCRATCH } from "./program";
+import type { Verdict } from "../../src/api.ts";
+import { ROOT, SCRATCH } from "./program.ts";
 
 /** A timeout that only serves to end a hanging test. */
 export const TIMEOUT_MS = 120_000;

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
-import { TIMEOUT_MS, shoot } from "./actions";
-import { launch } from "./chromium";
-import { serve } from "./program";
+import { TIMEOUT_MS, shoot } from "./actions.ts";
+import { launch } from "./chromium.ts";
+import { serve } from "./program.ts";
 
 const browser = await launch();
 export const server = await serve();

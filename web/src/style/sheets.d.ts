@@ -1,0 +1,2 @@
+/** Style sheets are imported for their effect: esbuild collects them into one file per bundle. */
+declare module "*.css";
