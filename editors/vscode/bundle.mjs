@@ -9,7 +9,7 @@ const { metafile } = await build({
   external: ["vscode"],
   format: "cjs",
   platform: "node",
-  target: "node18",
+  target: "node20",
   minify: true,
   metafile: true,
 });
