@@ -10,17 +10,38 @@ import functools
 import html
 import json
 import os
+import warnings
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from ._command import Error, Model, ModelError
+from ._command import Error, Model, ModelError, ModelWarning
+from ._scope import describe_scope
 
-__all__ = ["Error", "ModelError", "Result", "Results", "StateSpace", "check", "explore"]
+__all__ = ["Error", "ModelError", "ModelWarning", "Result", "Results", "StateSpace", "check", "explore"]
 
 Verdict = Literal["proved", "violated", "unknown"]
 
 _COLORS = {"proved": "#0c8a46", "violated": "#d21f1f", "unknown": "#b36b00"}
+
+#: The options that are left out when a check is repeated with `--why`: they write files, or conflict with it.
+_NOT_REPEATED = ("certificate", "trace", "why", "quiet")
+
+
+@dataclass(frozen=True)
+class _Check:
+    """What the results of one call of `check` share."""
+
+    model: Model
+    #: The options that repeat the check.
+    options: list[str]
+    warnings: list[ModelWarning]
+
+    @functools.cached_property
+    def explanations(self) -> dict[str, dict[str, Any]]:
+        """The explanation of each result, by property."""
+        results = self.model.json("check", [*self.options, "--why"])["results"]
+        return {entry["property"]: entry.get("explanation", {}) for entry in results}
 
 
 @dataclass(frozen=True)
@@ -35,16 +56,17 @@ class Result:
     trace: dict[str, Any] | None = field(repr=False)
     #: The whole entry, with the proof method, the reason for "unknown" and the time.
     json: dict[str, Any] = field(repr=False)
-    _model: Model = field(repr=False)
-    _options: list[str] = field(repr=False)
+    _check: _Check = field(repr=False)
 
     @functools.cached_property
     def invariants(self) -> list[str]:
-        """The invariants of a proof for all sizes, as `--why` prints them. The first access checks again."""
+        """The invariants of a proof for all sizes, as `--why` prints them.
+
+        Without `why=True`, the first access checks the model again, once for all results of the call.
+        """
         if self.verdict != "proved" or self.scope["kind"] != "all-sizes":
             return []
-        results = self._model.json("check", [*self._options, "--why"])["results"]
-        why = next(entry for entry in results if entry["property"] == self.property).get("explanation", {})
+        why = self.json.get("explanation") or self._check.explanations.get(self.property, {})
         declared = [line for line in why.get("remarks", []) if line.startswith("invariant ")]
         return [invariant["summary"] for invariant in why.get("invariants", [])] + declared
 
@@ -52,7 +74,7 @@ class Result:
         """Returns the sequence chart of the counterexample as SVG, or None if there is no run."""
         if self.trace is None or self.json["kind"] == "equivalence":
             return None
-        return self._model.text("draw", ["--trace=trace.json"], {"trace.json": json.dumps(self.trace)})
+        return self._check.model.text("draw", ["--trace=-"], json.dumps(self.trace))
 
     def _row(self) -> str:
         if self.verdict == "proved":
@@ -61,7 +83,7 @@ class Result:
             evidence = f"counterexample of length {len(self.trace['steps'])}"
         else:
             evidence = self.json.get("unknown", {}).get("text") or self.json["details"][0]["text"]
-        scope = self.scope.get("components") or self.scope["kind"].replace("-", " ")
+        scope = describe_scope(self.scope)
         name, scope, evidence = map(html.escape, [self.property, scope, evidence])
         verdict = f'<b style="color: {_COLORS[self.verdict]}">{self.verdict}</b>'
         return f"<tr><td><code>{name}</code></td><td>{verdict}</td><td>{scope}</td><td>{evidence}</td></tr>"
@@ -80,7 +102,9 @@ class Results(list[Result]):
     def _repr_html_(self) -> str:
         head = "<tr><th>Property</th><th>Verdict</th><th>Scope</th><th>Evidence</th></tr>"
         parts = [f"<table>{head}{''.join(result._row() for result in self)}</table>"]
-        automata = [functools.partial(result._model.text, "draw", []) for result in self[:1]]
+        for warning in dict.fromkeys(warning for result in self for warning in result._check.warnings):
+            parts.append(f"<pre>{html.escape(str(warning))}</pre>")
+        automata = [functools.partial(result._check.model.text, "draw", []) for result in self[:1]]
         for draw in [result.chart for result in self] + automata:
             try:
                 svg = draw()
@@ -110,7 +134,7 @@ def check(
     *,
     parameters: Mapping[str, int] | None = None,
     language: str | None = None,
-    **options: str | float | bool | None,
+    **options: str | os.PathLike[str] | float | bool | None,
 ) -> Results:
     """Checks the properties of a model.
 
@@ -120,18 +144,28 @@ def check(
         parameters: The values of parameters and constants, such as `{"n": 3}`.
         language: The language, as for `--language`. Text is a rewriting system by default.
         options: Other options of the command, such as `size=4`, `fairness="weak"` or `time_limit=10`.
+            A relative path starts at the current folder.
+
+    Warns:
+        ModelWarning: The command has a warning, for example that an action never fires.
 
     Raises:
         ModelError: The model or a property is invalid.
         Error: An option is invalid, or a limit was reached before there was any result.
         OSError: The file cannot be read.
     """
+    _protect(model, options)
     loaded = Model.of(model, parameters or {}, language)
-    selected = [properties] if isinstance(properties, str) else properties
-    words = [f"--property={text}" for text in selected] + _words(options)
+    texts = [properties] if isinstance(properties, str) else properties
+    selected = [f"--property={text}" for text in texts]
+    document = loaded.json("check", selected + _words(options))
+
+    repeated = {name: value for name, value in options.items() if name not in _NOT_REPEATED}
+    shared = _Check(loaded, selected + _words(repeated), loaded.warnings(document))
+    _warn(shared.warnings)
     return Results(
-        Result(entry["property"], entry["verdict"], entry["scope"], entry.get("trace"), entry, loaded, words)
-        for entry in loaded.json("check", words)["results"]
+        Result(entry["property"], entry["verdict"], entry["scope"], entry.get("trace"), entry, shared)
+        for entry in document["results"]
     )
 
 
@@ -140,14 +174,32 @@ def explore(
     *,
     parameters: Mapping[str, int] | None = None,
     language: str | None = None,
-    **options: str | float | bool | None,
+    **options: str | os.PathLike[str] | float | bool | None,
 ) -> list[StateSpace]:
     """Counts the states of a system, or of each instance of a `size`. The arguments are those of `check`."""
-    document = Model.of(model, parameters or {}, language).json("explore", _words(options))
+    loaded = Model.of(model, parameters or {}, language)
+    document = loaded.json("explore", _words(options))
+    _warn(loaded.warnings(document))
     return [
         StateSpace(int(entry["states"]), entry["incomplete"] is None, entry["scope"], entry)
         for entry in document.get("state_spaces", [])
     ]
+
+
+def _protect(model: str | os.PathLike[str], options: Mapping[str, object]) -> None:
+    """Rejects an option that would overwrite the model. The command cannot, because it reads a copy."""
+    for name in ("certificate", "trace"):
+        path = options.get(name)
+        if not isinstance(path, (str, os.PathLike)):
+            continue
+        if os.path.exists(path) and os.path.exists(model) and os.path.samefile(path, model):
+            raise Error(f"cannot write the {name} to `{os.fspath(path)}`: it is the model")
+
+
+def _warn(found: Iterable[ModelWarning]) -> None:
+    """Attributes the warnings to the caller of `check` or `explore`."""
+    for warning in found:
+        warnings.warn(warning, stacklevel=3)
 
 
 def _words(options: Mapping[str, object]) -> list[str]:

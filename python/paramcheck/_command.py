@@ -27,6 +27,17 @@ class ModelError(Error):
     diagnostics: list[dict[str, Any]]
 
 
+class ModelWarning(UserWarning):
+    """A warning about the model or a property. `diagnostic` is the entry of `paramcheck --json`."""
+
+    diagnostic: dict[str, Any]
+
+
+def _diagnostics(document: dict[str, Any], severity: str) -> list[dict[str, Any]]:
+    found = [entry for file in document["files"] for entry in file["diagnostics"]]
+    return [entry for entry in found if entry["severity"] == severity]
+
+
 @functools.cache
 def _program() -> Path:
     """The scripts folder need not be on the PATH, as in a Jupyter kernel."""
@@ -51,41 +62,41 @@ class Model:
         arguments = [f"{key}={value}" for key, value in parameters.items()]
         return Model(name, source, arguments + ([f"--language={language}"] if language else []))
 
-    def _run(self, command: str, options: list[str], files: Mapping[str, str]) -> tuple[int, str, str]:
+    def _run(self, command: str, options: list[str], stdin: str = "") -> tuple[int, str, str]:
+        """Runs the command in the caller's folder, where the relative paths in `options` start."""
         with tempfile.TemporaryDirectory(prefix="paramcheck-") as folder:
-            Path(folder, self.name).write_bytes(self.source)
-            for name, text in files.items():
-                Path(folder, name).write_text(text, "utf-8")
-            # The prefix keeps a name from being read as an option or a parameter.
-            words = [str(_program()), command, f"./{self.name}", *self.arguments, *options]
+            copy = Path(folder, self.name)
+            copy.write_bytes(self.source)
+            words = [str(_program()), command, str(copy), *self.arguments, *options]
             pipe = subprocess.PIPE
-            with subprocess.Popen(
-                words, cwd=folder, stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe, encoding="utf-8"
-            ) as process:
+            with subprocess.Popen(words, stdin=pipe, stdout=pipe, stderr=pipe, encoding="utf-8") as process:
                 try:
-                    output, errors = process.communicate()
+                    output, errors = process.communicate(stdin)
                 except BaseException:
                     # Unlike `kill`, this lets the command stop the verifiers that it has started.
                     process.terminate()
                     process.communicate()
                     raise
-        return process.returncode, output, errors
 
-    def text(self, command: str, options: list[str], files: Mapping[str, str] | None = None) -> str:
-        """Returns the output of a command, which may read some more `files`."""
-        code, output, errors = self._run(command, options, files or {})
+        # The temporary folder means nothing to the caller. JSON escapes the backslashes of Windows.
+        prefix = folder + os.sep
+        output = output.replace(json.dumps(prefix, ensure_ascii=False)[1:-1], "./")
+        return process.returncode, output, errors.replace(prefix, "./")
+
+    def text(self, command: str, options: list[str], stdin: str = "") -> str:
+        """Returns the output of a command, which may read `stdin`."""
+        code, output, errors = self._run(command, options, stdin)
         if code != 0:
             raise Error(errors.strip())
         return output
 
     def json(self, command: str, options: list[str]) -> dict[str, Any]:
         """Returns the document that a command prints with `--json`."""
-        code, output, errors = self._run(command, [*options, "--json"], {})
+        code, output, errors = self._run(command, [*options, "--json"])
         if not output or code not in (2, *_VERDICTS):
             raise Error(errors.strip() or f"paramcheck ended with the code {code}")
         document: dict[str, Any] = json.loads(output)
-        found = [entry for file in document["files"] for entry in file["diagnostics"]]
-        found = [entry for entry in found if entry["severity"] == "error"]
+        found = _diagnostics(document, "error")
         message = "\n".join(map(self._describe, found)) or errors.strip()
         if code == 2:
             error = ModelError(message)
@@ -95,8 +106,17 @@ class Model:
             raise Error(message)
         return document
 
+    def warnings(self, document: dict[str, Any]) -> list[ModelWarning]:
+        """Returns the warnings in a document about this model."""
+        found = []
+        for diagnostic in _diagnostics(document, "warning"):
+            warning = ModelWarning(self._describe(diagnostic))
+            warning.diagnostic = diagnostic
+            found.append(warning)
+        return found
+
     def _describe(self, diagnostic: dict[str, Any]) -> str:
-        lines = [f"error[{diagnostic['code']}]: {diagnostic['message']}"]
+        lines = [f"{diagnostic['severity']}[{diagnostic['code']}]: {diagnostic['message']}"]
         if diagnostic["source"] == f"./{self.name}":
             line, column = diagnostic["line"], diagnostic["column"]
             text = self.source.decode(errors="replace").split("\n")[line - 1 : line]

@@ -1,10 +1,12 @@
 """Tests the installed wheel. packaging/test runs them."""
 
+import json
 import os
 import signal
 import subprocess
 import sys
 import time
+import warnings
 from pathlib import Path
 
 import nbclient
@@ -18,6 +20,14 @@ RING = ROOT / "examples/ring.rs"
 PHILOSOPHERS = ROOT / "examples/philosophers/alt-philo-sym.rws"
 #: A system that explicit search cannot finish.
 ENDLESS = ROOT / "tests/cases/rcheck/searches/counter.rcp"
+#: A model in which an action never fires.
+IDLE = """
+component P { var on: bool = false; }
+system many P;
+action set(p: P) when p.on { p.on := true; }
+action reset(p: P) { p.on := false; }
+invariant off = forall p in P: !p.on;
+"""
 
 
 def test_a_proof_has_a_scope_and_invariants():
@@ -48,6 +58,75 @@ def test_a_bad_model_raises_its_diagnostic():
     assert caught.value.diagnostics[0]["code"] == "E0124"
     with pytest.raises(paramcheck.Error, match="--no-such-option"):
         paramcheck.check(RING, no_such_option=1)
+
+
+def test_the_warnings_of_a_check_are_issued_once_and_shown():
+    with pytest.warns(paramcheck.ModelWarning, match="`set` never fires.*\n --> model:4:1") as caught:
+        results = paramcheck.check(IDLE)
+    assert [(warning.message.diagnostic["code"], warning.filename) for warning in caught] == [("W1104", __file__)]
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
+        assert results.named("off").invariants == []
+        assert results._repr_html_().count("W1104") == 1
+    with pytest.raises(paramcheck.ModelError, match="W1104"):
+        paramcheck.check(IDLE, deny="warnings")
+
+
+def test_the_warnings_of_loading_are_issued():
+    with pytest.warns(paramcheck.ModelWarning, match="`Unused`"):
+        paramcheck.explore(RING.read_text() + "Unused() <- new x . Node(x);", size=2)
+
+
+@pytest.mark.filterwarnings("ignore::paramcheck.ModelWarning")
+@pytest.mark.parametrize(
+    ("model", "options", "scope"),
+    [
+        (IDLE + "init #P >= 2;", {}, "all sizes, except for instances without an initial state"),
+        (IDLE + "param T; assume #P > T;", {}, "all sizes, all T, with #P &gt; T"),
+        (IDLE + "const N = 1;", {"parameters": {"N": 2}}, "all sizes, N=2"),
+        (IDLE + "var n: nat = 0;", {"size": 2, "bound": 3}, "2 P, nat up to 3"),
+        (IDLE, {"size": 2, "max_steps": 4}, "2 P, runs up to length 4"),
+    ],
+)
+def test_the_table_shows_the_whole_scope(model, options, scope):
+    assert f"<td>{scope}</td>" in paramcheck.check(model, "off", **options)._repr_html_()
+
+
+def test_relative_paths_start_at_the_current_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (proved,) = paramcheck.check(RING, "two_tokens", certificate="proof.json")
+    paramcheck.check(PHILOSOPHERS, "deadlock", trace=Path("trace.json"))
+    assert json.loads(Path("proof.json").read_text())
+    assert len(json.loads(Path("trace.json").read_text())["steps"]) == 3
+    assert proved.json["file"] == "./ring.rs"
+
+    # Repeating the check writes nothing.
+    Path("proof.json").unlink()
+    assert proved.invariants
+    assert os.listdir() == ["trace.json"]
+
+
+def test_an_output_does_not_replace_the_model(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("ring").write_text(RING.read_text())
+    with pytest.raises(paramcheck.Error, match="it is the model"):
+        paramcheck.check(tmp_path / "ring", "two_tokens", certificate="ring")
+    assert Path("ring").read_text() == RING.read_text()
+
+
+@pytest.mark.parametrize(("options", "runs"), [({}, 2), ({"quiet": True}, 2), ({"why": True}, 1)])
+def test_one_run_explains_all_results(options, runs, monkeypatch):
+    commands = []
+    popen = subprocess.Popen
+
+    def recording(words, **keywords):
+        commands.append(words)
+        return popen(words, **keywords)
+
+    monkeypatch.setattr(subprocess, "Popen", recording)
+    results = paramcheck.check(RING, **options)
+    assert [bool(result.invariants) for result in results] == [True, True]
+    assert len(commands) == runs
 
 
 def test_a_limit_gives_unknown():
