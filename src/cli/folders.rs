@@ -1,7 +1,7 @@
 //! Finds the models in a folder and its subfolders.
 
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input as codes;
@@ -12,55 +12,97 @@ use crate::languages::Languages;
 /// The maximum number of folders to search.
 const MAX_FOLDERS: usize = 10_000;
 
-/// Returns `top` and all its subfolders that are not hidden, in sorted preorder.
-///
-/// # Errors
-/// `top` cannot be read, or there are too many folders.
-pub(super) fn descendants(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
-    let mut found = Vec::new();
-    let mut open = vec![top.to_owned()];
-    let mut seen = 0;
-    while let Some(folder) = open.pop() {
-        seen += 1;
-        if seen > MAX_FOLDERS {
-            let message = format!("`{}` has more than {MAX_FOLDERS} subfolders", files::name(top));
-            return Err(files::plain(&codes::TOO_LARGE, message).help("name one of its subfolders"));
-        }
-        let entries = match fs::read_dir(&folder) {
-            Ok(entries) => entries,
-            // An unreadable subfolder is skipped.
-            Err(_) if folder != top => continue,
-            Err(error) => {
-                let message =
-                    format!("cannot read the folder `{}`: {}", files::name(top), files::reason(&error));
-                let help = "name a folder that contains models, as in `paramcheck test models`";
-                return Err(files::plain(&codes::UNREADABLE, message).help(help));
-            }
-        };
-        let mut below = Vec::new();
-        for entry in entries.filter_map(Result::ok) {
-            let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
-            // Symbolic links are not followed, because they may form a cycle.
-            if !is_hidden && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-                below.push(entry.path());
-            }
-        }
-        below.sort();
-        open.extend(below.into_iter().rev());
-        found.push(folder);
-    }
-    Ok(found)
+/// A folder that has been read.
+pub(super) struct Folder {
+    pub path: PathBuf,
+    /// The sorted file names of its models, except for hidden ones.
+    pub models: Vec<String>,
 }
 
-/// Returns the sorted file names of the models in `folder` that are not hidden.
-pub(super) fn models(languages: Languages, folder: &Path) -> Vec<String> {
-    let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
-    let files = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
-    let names = files.filter_map(|entry| entry.file_name().into_string().ok());
-    let mut models: Vec<String> =
-        names.filter(|name| !name.starts_with('.') && is_model(languages, Path::new(name))).collect();
-    models.sort();
-    models
+/// The contents of a folder and of its subfolders that are not hidden.
+#[derive(Default)]
+pub(super) struct Tree {
+    /// The folders, in sorted preorder.
+    pub folders: Vec<Folder>,
+    /// The subfolders and models that are missing from `folders`.
+    pub unreadable: Vec<Unreadable>,
+}
+
+/// A subfolder that cannot be listed, or a model that cannot be named.
+pub(super) struct Unreadable {
+    pub path: PathBuf,
+    pub diagnostic: Diagnostic,
+}
+
+impl Tree {
+    /// Lists the models in and below `top`.
+    ///
+    /// # Errors
+    /// `top` cannot be read, or there are too many folders.
+    pub(super) fn read(languages: Languages, top: &Path) -> Result<Tree, Diagnostic> {
+        let mut tree = Tree::default();
+        let mut open = vec![top.to_owned()];
+        let mut seen = 0;
+        while let Some(path) = open.pop() {
+            seen += 1;
+            if seen > MAX_FOLDERS {
+                let message = format!("`{}` has more than {MAX_FOLDERS} subfolders", files::name(top));
+                return Err(files::plain(&codes::TOO_LARGE, message).help("name one of its subfolders"));
+            }
+
+            match tree.add(languages, &path) {
+                Ok(subfolders) => open.extend(subfolders.into_iter().rev()),
+                Err(error) if path == top => {
+                    let help = "name a folder that contains models, as in `paramcheck test models`";
+                    return Err(unreadable_folder(top, &error).help(help));
+                }
+                Err(error) => {
+                    let help = "it may contain models; change its permissions, or move it elsewhere";
+                    let diagnostic = unreadable_folder(&path, &error).help(help);
+                    tree.unreadable.push(Unreadable { path, diagnostic });
+                }
+            }
+        }
+        Ok(tree)
+    }
+
+    /// Adds one folder, and returns its sorted subfolders.
+    fn add(&mut self, languages: Languages, folder: &Path) -> io::Result<Vec<PathBuf>> {
+        let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
+        entries.retain(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
+        entries.sort_by_key(fs::DirEntry::file_name);
+
+        let mut subfolders = Vec::new();
+        let mut models = Vec::new();
+        for entry in entries {
+            let path = entry.path();
+            // Symbolic links to folders are not followed, because they may form a cycle.
+            if entry.file_type()?.is_dir() {
+                subfolders.push(path);
+            } else if is_model(languages, &path) && may_be_file(&path) {
+                match entry.file_name().into_string() {
+                    Ok(name) => models.push(name),
+                    Err(_) => {
+                        let message = format!("the name of `{}` is not UTF-8", files::name(&path));
+                        let diagnostic = files::plain(&codes::UNREADABLE, message).help("rename the file");
+                        self.unreadable.push(Unreadable { path, diagnostic });
+                    }
+                }
+            }
+        }
+        self.folders.push(Folder { path: folder.to_owned(), models });
+        Ok(subfolders)
+    }
+}
+
+/// Whether `path` leads to a regular file. A broken link counts as one, so that reading it reports the error.
+fn may_be_file(path: &Path) -> bool {
+    fs::metadata(path).ok().is_none_or(|target| target.is_file())
+}
+
+fn unreadable_folder(path: &Path, error: &io::Error) -> Diagnostic {
+    let message = format!("cannot read the folder `{}`: {}", files::name(path), files::reason(error));
+    files::plain(&codes::UNREADABLE, message)
 }
 
 /// Whether `path` has the extension of a supported language.

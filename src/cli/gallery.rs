@@ -8,7 +8,8 @@ use paramcheck_text::diagnostic::codes::input as codes;
 use paramcheck_text::line;
 
 use super::error::Rejected;
-use super::{files, folders};
+use super::files;
+use super::folders::{self, Tree};
 use crate::languages::Languages;
 use crate::page::{Gallery, ModelText, SaveRequest, Saved};
 
@@ -56,15 +57,22 @@ pub(super) fn save(languages: Languages, root: &Path, request: &SaveRequest) -> 
 }
 
 fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>> {
+    let tree =
+        Tree::read(languages, top).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: None }))?;
+    let mut skipped: Vec<String> =
+        tree.unreadable.into_iter().map(|entry| entry.diagnostic.message).collect();
     let mut models = Vec::new();
-    let mut skipped = Vec::new();
     let mut bytes = 0;
-    for folder in
-        folders::descendants(top).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: None }))?
-    {
-        for path in folders::models(languages, &folder).iter().map(|name| folder.join(name)) {
+    for folder in tree.folders {
+        for path in folder.models.iter().map(|name| folder.path.join(name)) {
+            // A symbolic link must not let a client read or overwrite a file of another kind.
+            let target = path.canonicalize().unwrap_or_else(|_| path.clone());
             match files::read_within(top, &path, files::MODEL_BYTES) {
-                Ok(source) if may_be_rust(&path, &source.text) => {}
+                Ok(source) if may_be_rust(&target, &source.text) => {}
+                Ok(_) if !folders::is_model(languages, &target) => {
+                    skipped
+                        .push(format!("{}: the symbolic link does not lead to a model", files::name(&path)));
+                }
                 Ok(source) => {
                     bytes += source.text.len();
                     // The page and the index separate folders by `/` on every system.

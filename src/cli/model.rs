@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, Request, Selected};
 use paramcheck_interface::{
-    Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Selection, Settings,
+    Bug, CheckResult, Failure, Family, Info, Kind, Language, Model, Options, PropertyId, Selection, Settings,
 };
 use paramcheck_text::diagnostic::codes::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
@@ -288,6 +289,26 @@ impl Subject {
             session.diagnostic(&problem.diagnostic, Some(&problem.source));
         }
         selected
+    }
+
+    /// Checks one property with the default engines, and reports the warnings of the check.
+    pub(super) fn check_one(
+        &self,
+        session: &mut Session,
+        id: PropertyId,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Result<CheckResult, Failure> {
+        let result = driver::check_one(&*self.model, id, options, budget)?;
+        self.report_warnings(session, &result);
+        Ok(result)
+    }
+
+    /// Reports the warnings that were found while checking a property of this model.
+    pub(super) fn report_warnings(&self, session: &mut Session, result: &CheckResult) {
+        for warning in &result.warnings {
+            session.diagnostic(warning, Some(&self.source));
+        }
     }
 }
 

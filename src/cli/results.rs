@@ -37,8 +37,8 @@ pub(super) struct Task<'a> {
 
 impl Task<'_> {
     /// Announces and checks the properties, and passes each result to `receive` as soon as
-    /// [`Task::keeps_order`] allows. A result stays pending until it is passed to [`Session::report`]. Internal
-    /// errors are reported here.
+    /// [`Task::keeps_order`] allows. A result stays pending until it is passed to [`Session::report`]. Warnings
+    /// and internal errors are reported here.
     pub(super) fn run(&self, session: &mut Session, receive: &mut Receiver<'_>) -> Result<(), Error> {
         driver::validate(session.languages, self.subject.info, &self.options)?;
         session.announce(self.subject, self.properties, self.options.max_steps)?;
@@ -49,7 +49,10 @@ impl Task<'_> {
             order: self.properties.iter().copied().collect(),
             keeps_order: self.keeps_order,
             complete: BTreeMap::new(),
-            receive,
+            receive: &mut |session, result, budget| {
+                self.subject.report_warnings(session, &result);
+                receive(session, result, budget)
+            },
         };
         let mut pending = self.properties.to_vec();
         while !pending.is_empty() {

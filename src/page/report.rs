@@ -57,7 +57,7 @@ pub struct Reported {
     pub results: Vec<ReportedResult>,
     /// The comparison of the verdicts with an independent method.
     pub crosscheck: Option<Crosscheck>,
-    /// The diagnostics, for the terminal.
+    /// The diagnostics from loading and checking the model, for the terminal.
     #[serde(skip)]
     pub diagnostics: Vec<Diagnostic>,
 }
@@ -156,6 +156,11 @@ impl Reported {
                 _ => {}
             }
         }
+        // The follow-ups are a check of their own, which may repeat a warning.
+        let warnings = outcomes.values().flat_map(|outcome| &outcome.result.warnings);
+        let warnings = warnings.unique_by(|warning| (&warning.message, warning.span()));
+        reported.diagnostics.extend(warnings.cloned());
+
         let results = subject.model.properties().iter().filter_map(|property| {
             let (outcome, evidence) = outcomes.remove(&property.name).zip(found.remove(&property.name))?;
             Some(ReportedResult { outcome, evidence, larger: Vec::new() })

@@ -158,9 +158,14 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
 
 fn conforms(name: &str, entry: &Entry, sink: Sink) {
     let case = &entry.case;
-    let Findings { diagnostics, results, facts } = run(entry, sink);
-    for (key, expected) in &case.configuration.facts {
-        assert_eq!(facts.get(key), Some(expected), "{name}: the found and the expected {key} differ");
+    let findings = run(entry, sink);
+    if let Some(listed) = &case.configuration.diagnostics {
+        let found = &findings.diagnostics;
+        assert!(findings.has_listed_diagnostics(case), "{name}: expected {listed:?}, found {found:?}");
+    }
+    let Findings { diagnostics, results, counts, .. } = findings;
+    for (key, expected) in &case.configuration.counts {
+        assert_eq!(counts.get(key), Some(expected), "{name}: the found and the expected {key} differ");
     }
     assert_eq!(diagnostics.iter().any(Diagnostic::is_error), entry.is_rejected(), "{name}: {diagnostics:?}");
     compare_diagnostics(entry, &diagnostics);

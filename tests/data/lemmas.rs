@@ -104,7 +104,7 @@ fn weakened(mut case: Case, source: SourceFile) -> Option<Weakened> {
     let text = &source.text;
     let invariants = invariants(text);
     let is_proved = case.results.iter().all(|result| result.outcome.verdict == Verdict::Proved);
-    if !is_proved || !case.configuration.facts.is_empty() {
+    if !is_proved || !case.configuration.counts.is_empty() || case.configuration.diagnostics.is_some() {
         return None;
     }
 

@@ -23,6 +23,8 @@ mod every_language;
 mod exports;
 #[cfg(feature = "thorough")]
 mod figures;
+#[cfg(unix)]
+mod folders;
 #[cfg(feature = "thorough")]
 mod instances;
 mod json;
@@ -70,6 +72,7 @@ mod symbolic;
 mod terminal;
 #[cfg(feature = "thorough")]
 mod text;
+mod warnings;
 #[cfg(all(feature = "thorough", target_os = "linux"))]
 mod watch;
 #[cfg(feature = "thorough")]

@@ -216,7 +216,6 @@ impl Arguments {
             }
 
             session.raise(result.verdict().into());
-            result.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
             let written = self.write_certificate(session, subject, &result);
             session.recover(written)?;
             if result.verdict() == Verdict::Violated

@@ -3,7 +3,6 @@
 use clap::Args;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Info, Needs, Output, PropertyId, Selection, Truth};
 use paramcheck_picture::{ChartStyle, chart};
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
@@ -261,7 +260,7 @@ impl Arguments {
         let mut result = None;
         if let (Needs::CheckResult, &[id]) = (picture.needs, &properties[..]) {
             // The result holds for all sizes. The selected instance only illustrates it.
-            result = Some(driver::check_one(&*subject.model, id, &default_options(), &budget)?);
+            result = Some(subject.check_one(session, id, &default_options(), &budget)?);
             budget.check()?;
             subject = subject.narrow_to_state(&self.scope)?;
         }

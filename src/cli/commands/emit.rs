@@ -89,7 +89,7 @@ impl Run for Arguments {
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
         let result = match (needs, &properties[..]) {
-            (Needs::CheckResult, &[id]) => Some(driver::check_one(&*subject.model, id, &options, &budget)?),
+            (Needs::CheckResult, &[id]) => Some(subject.check_one(session, id, &options, &budget)?),
             (Needs::CheckResult, _) => {
                 return Err(Error::usage(format!("`--as {name}` needs one --property")));
             }

@@ -1,26 +1,22 @@
 //! `paramcheck test`: checks the models in a folder and compares the results with the folder's
 //! `expected.toml`.
 
+mod findings;
 mod junit;
 mod update;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
-use paramcheck_base::index::Idx;
-use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text;
-use paramcheck_driver::{self as driver, Request};
 use paramcheck_expected::{self as expected, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use paramcheck_files::Mode;
-use paramcheck_interface::{
-    Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, Reason, StateSpace,
-    Status,
-};
+use paramcheck_interface::{Bug, CheckResult, Options};
 use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
@@ -28,17 +24,19 @@ use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 use toml_edit::DocumentMut;
 
+use self::findings::hindrance;
+pub use self::findings::{Findings, run};
 use self::junit::{TestCase, TestOutcome};
 use crate::cli::annotation::Annotation;
 use crate::cli::command::{Command, Run};
 use crate::cli::document::{Checked, Difference};
 use crate::cli::error::Error;
 use crate::cli::exit::Exit;
+use crate::cli::folders::{Folder, Tree, Unreadable};
 use crate::cli::options::{Limits, Presentation, Threads};
 use crate::cli::outputs::Format;
 use crate::cli::session::Session;
-use crate::cli::{files, folders, supervisor};
-use crate::languages::Languages;
+use crate::cli::{files, supervisor};
 use crate::library::default_options;
 
 pub(super) const COMMAND: Command =
@@ -75,10 +73,10 @@ impl Run for Arguments {
         )?;
 
         let begin = Instant::now();
-        let has_file = |folder: &PathBuf| exists(&folder.join(FILE_NAME));
-        let mut all = folders::descendants(&self.folder)?;
-        all.retain(|folder| has_file(folder) || !folders::models(session.languages, folder).is_empty());
-        if !self.update && !all.iter().any(has_file) {
+        let has_file = |folder: &Folder| exists(&folder.path.join(FILE_NAME));
+        let Tree { folders: mut all, unreadable } = Tree::read(session.languages, &self.folder)?;
+        all.retain(|folder| has_file(folder) || !folder.models.is_empty());
+        if !self.update && unreadable.is_empty() && !all.iter().any(has_file) {
             let name = files::name(&self.folder);
             let missing =
                 files::plain(&UNREADABLE, format!("there is no `{FILE_NAME}` in or below `{name}`"));
@@ -86,13 +84,18 @@ impl Run for Arguments {
         }
 
         let mut tally = Tally::default();
+        for Unreadable { path, diagnostic } in &unreadable {
+            session.begin_file(path);
+            session.diagnostic(diagnostic, None);
+            tally.add(&files::name(path), "file", TestOutcome::Untested);
+        }
         for folder in &all {
             if supervisor::is_interrupted() {
                 break;
             }
             let result = self.test(session, folder, &mut tally);
             if result.is_err() {
-                tally.add(&files::name(&folder.join(FILE_NAME)), "file", TestOutcome::Untested);
+                tally.add(&files::name(&folder.path.join(FILE_NAME)), "file", TestOutcome::Untested);
             }
             session.recover(result)?;
         }
@@ -116,17 +119,12 @@ impl Run for Arguments {
     }
 }
 
-/// Returns the cause of an unknown result, if it lies in the machine rather than in the model.
-fn hindrance(result: &CheckResult) -> Option<String> {
-    if matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed) {
-        return Some("a solver is missing or has failed".to_owned());
-    }
-    result.stop().filter(|stop| *stop != Stop::Work).map(|stop| stop.to_string())
-}
-
-/// Like [`Path::exists`], but also true for a dangling symbolic link.
+/// Like [`Path::exists`], but also true for a dangling symbolic link, and in a folder that cannot be entered.
 fn exists(path: &Path) -> bool {
-    path.symlink_metadata().is_ok()
+    match path.symlink_metadata() {
+        Ok(_) => true,
+        Err(error) => error.kind() == io::ErrorKind::PermissionDenied,
+    }
 }
 
 /// The results so far.
@@ -157,8 +155,8 @@ struct Tester<'a> {
 }
 
 impl Arguments {
-    fn test(&self, session: &mut Session, folder: &Path, tally: &mut Tally) -> Result<(), Error> {
-        let path = folder.join(FILE_NAME);
+    fn test(&self, session: &mut Session, folder: &Folder, tally: &mut Tally) -> Result<(), Error> {
+        let path = folder.path.join(FILE_NAME);
         session.begin_file(&path);
         let source = &match (exists(&path), self.update) {
             (false, _) => SourceFile::new(files::name(&path), ""),
@@ -171,7 +169,7 @@ impl Arguments {
             Error::Reported
         })?;
         let mut cases = expectations.cases;
-        let mut unlisted = folders::models(session.languages, folder);
+        let mut unlisted = folder.models.clone();
         unlisted
             .retain(|name| !expectations.defaults.is_partial && cases.iter().all(|case| case.file != *name));
         cases.extend(unlisted.iter().map(|name| Case::new(name, &expectations.defaults)));
@@ -182,9 +180,9 @@ impl Arguments {
             if supervisor::is_interrupted() {
                 break;
             }
-            let result = tester.test(session, &folder.join(&case.file), case);
+            let result = tester.test(session, &folder.path.join(&case.file), case);
             if result.is_err() {
-                tester.tally.add(&files::name(&folder.join(&case.file)), "file", TestOutcome::Untested);
+                tester.tally.add(&files::name(&folder.path.join(&case.file)), "file", TestOutcome::Untested);
             }
             session.recover(result)?;
         }
@@ -211,29 +209,25 @@ impl Tester<'_> {
         let model = Arc::new(files::read(path, files::MODEL_BYTES)?);
         session.source = Some(Arc::clone(&model));
         let options = Options { threads: self.threads, ..default_options() };
-        let Findings { diagnostics, results, facts } = session
+        let findings = session
             .search(|session, budget| run(session.languages, case, Arc::clone(&model), options, budget))?;
-        let is_unexpected = case.configuration.facts.get(DIAGNOSTICS) != facts.get(DIAGNOSTICS);
-        if is_unexpected {
-            diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&model)));
+        let has_listed_diagnostics = findings.has_listed_diagnostics(case);
+        let Findings { diagnostics, results, counts, .. } = findings;
+        if has_listed_diagnostics {
+            self.tally.add(&name, DIAGNOSTICS, TestOutcome::Passed);
+        } else {
+            self.report_diagnostics(session, &model, case, &diagnostics)?;
         }
-        for (key, expected) in &case.configuration.facts {
-            let expected = Some(expected.clone());
-            let found = facts.get(key).cloned();
-            if expected == found {
+        for (key, expected) in &case.configuration.counts {
+            let found = counts.get(key);
+            if found == Some(expected) {
                 self.tally.add(&name, key, TestOutcome::Passed);
             } else {
-                session.raise(Exit::Violated);
-                self.report(
-                    session,
-                    &name,
-                    Difference { property: key.clone(), expected, line: None, found },
-                    "",
-                )?;
+                self.report_setting(session, &name, key, expected.clone(), found.cloned())?;
             }
         }
         // A model with errors has no results, and `--update` must not remove its expectations.
-        if is_unexpected && diagnostics.iter().any(Diagnostic::is_error) {
+        if !has_listed_diagnostics && diagnostics.iter().any(Diagnostic::is_error) {
             self.tally.add(&name, "file", TestOutcome::Untested);
             return Ok(());
         }
@@ -287,6 +281,45 @@ impl Tester<'_> {
         Ok(())
     }
 
+    /// Reports the diagnostics of a model, which `case` does not list in this form.
+    fn report_diagnostics(
+        &mut self,
+        session: &mut Session,
+        model: &SourceFile,
+        case: &Case,
+        diagnostics: &[Diagnostic],
+    ) -> Result<(), Error> {
+        for diagnostic in diagnostics {
+            session.diagnostic(diagnostic, Some(model));
+            if !diagnostic.is_error() {
+                self.tally.cases.push(TestCase::of_warning(
+                    diagnostic,
+                    session.severity(diagnostic.code),
+                    model,
+                ));
+            }
+        }
+
+        let Some(listed) = &case.configuration.diagnostics else { return Ok(()) };
+        let expected = format!("[{}]", listed.join(", "));
+        let found = format!("[{}]", diagnostics.iter().map(|diagnostic| diagnostic.code.id).join(", "));
+        self.report_setting(session, &model.name, DIAGNOSTICS, expected, Some(found))
+    }
+
+    /// Reports a difference in `diagnostics` or `counts`, which `--update` does not resolve.
+    fn report_setting(
+        &mut self,
+        session: &Session,
+        name: &str,
+        key: &str,
+        expected: String,
+        found: Option<String>,
+    ) -> Result<(), Error> {
+        session.raise(Exit::Violated);
+        let difference = Difference { property: key.to_owned(), expected: Some(expected), line: None, found };
+        self.report(session, name, difference, "")
+    }
+
     /// Reports a difference for the model `name` that `--update` has resolved.
     fn report_update(&mut self, session: &Session, name: &str, entry: Difference) -> Result<(), Error> {
         self.tally.differences += 1;
@@ -331,95 +364,4 @@ impl Tester<'_> {
         session.add(|document| &mut document.differences, entry);
         session.print(&format!("{name}: {text}\n"))
     }
-}
-
-/// The actual results of a [`Case`].
-#[derive(Debug, Default)]
-pub struct Findings {
-    /// The model's errors and warnings.
-    pub diagnostics: Vec<Diagnostic>,
-    /// The results for the listed properties, and for the default properties that ought to be listed.
-    pub results: Vec<CheckResult>,
-    /// The actual values for [`expected::Configuration::facts`].
-    pub facts: BTreeMap<String, String>,
-}
-
-/// Loads the model of a case from `text`, checks its properties, and counts its states if the case expects
-/// counts. The case overrides some of the `options`.
-///
-/// # Errors
-/// The model loads but cannot be checked, and the case expects no diagnostics; a limit is reached during
-/// loading; or an internal check fails.
-pub fn run(
-    all: Languages,
-    case: &Case,
-    text: Arc<SourceFile>,
-    options: Options<'_>,
-    budget: &Budget,
-) -> Result<Findings, Failure> {
-    let language = driver::language_of(all, &case.file, None)?;
-    let loaded = driver::load(all, language, text, &case.configuration.settings, budget);
-    let is_expected = case.configuration.facts.contains_key(DIAGNOSTICS);
-    let mut findings =
-        match loaded.model.map(|mut model| check(&mut *model, language.info(), case, options, budget)) {
-            Some(Err(Failure::Input(error))) if is_expected => {
-                Findings { diagnostics: vec![error], ..Findings::default() }
-            }
-            Some(result) => result?,
-            None => budget.check().map(|()| Findings::default())?,
-        };
-    findings.diagnostics.splice(..0, loaded.diagnostics);
-    let codes = findings.diagnostics.iter().map(|diagnostic| diagnostic.code.id).join(", ");
-    findings.facts.insert(DIAGNOSTICS.to_owned(), format!("[{codes}]"));
-    Ok(findings)
-}
-
-fn check(
-    model: &mut dyn Model,
-    info: &Info,
-    case: &Case,
-    options: Options<'_>,
-    budget: &Budget,
-) -> Result<Findings, Failure> {
-    let configuration = &case.configuration;
-    for text in &configuration.properties {
-        let problems = driver::select(model, &[Request { text: text.clone(), kind: None }]).problems;
-        if let Some(error) = problems.iter().find(|problem| problem.diagnostic.is_error()) {
-            return Err(Failure::invalid(format!("invalid property `{text}`"), &error.diagnostic.message));
-        }
-    }
-    let listed: BTreeSet<_> = case.results.iter().map(|result| &result.property).collect();
-    let needs_all = case.position == 0 && !configuration.is_partial;
-    let is_wanted = |property: &Property| {
-        listed.contains(&property.name) || needs_all && property.inclusion == Inclusion::Default
-    };
-    let properties = model.properties().iter().positions(is_wanted).map(PropertyId::new).collect_vec();
-    let has_counts = configuration.facts.keys().any(|key| key != DIAGNOSTICS);
-    let searches = properties.iter().unique_by(|id| model.properties()[id.index()].group).count();
-    let searches = u32::try_from(searches + usize::from(has_counts)).unwrap_or(u32::MAX);
-    let limited = configuration.time_limit.map(|limit| budget.within(limit.saturating_mul(searches)));
-    let budget = limited.as_ref().unwrap_or(budget);
-    let options = Options {
-        max_states: configuration.max_states,
-        // The value may come from the defaults for all models, so ignore it for languages without invariants.
-        invariants: if info.invariants.is_empty() { None } else { configuration.invariants.as_deref() },
-        memory: supervisor::memory_left(),
-        ..options
-    };
-    let results = driver::check_with_defaults(model, &properties, &options, budget)?;
-    let mut spaces = Vec::new();
-    if has_counts {
-        model.explore(&options, budget, &mut |space| spaces.push(space))?;
-    }
-    // The counts of an incomplete search are only lower bounds.
-    let facts = spaces.iter().filter(|space| space.incomplete.is_none()).flat_map(counts).collect();
-    Ok(Findings { diagnostics: Vec::new(), results, facts })
-}
-
-/// Returns the values that `paramcheck explore` prints, by name.
-fn counts(space: &StateSpace) -> Vec<(String, String)> {
-    let others = [("transitions", &space.transitions), ("deadlocks", &space.deadlocks)];
-    let others = others.into_iter().filter_map(|(key, count)| Some((key.to_owned(), count.clone()?)));
-    let details = space.details.iter().map(|detail| (detail.key.to_owned(), detail.value.to_string()));
-    details.chain(others).chain([("states".to_owned(), space.states.clone())]).collect()
 }

@@ -208,3 +208,17 @@ fn a_property_out_of_time_is_unknown() {
     );
     editor.end();
 }
+
+#[test]
+fn a_lens_shows_the_warnings_of_its_check() {
+    let mut editor = Editor::start(&["--time-limit", "3600"]);
+    let model = "component P { var on: bool = false; } system many P;\n\
+        action set(p: P) when p.on { p.on := true; } action reset(p: P) { p.on := false; }";
+    editor.open("m.rws", model);
+
+    let lenses = editor.lenses("m.rws");
+    let warning = "warning: `set` never fires in any instance";
+    let lens = lenses.iter().find(|lens| lens["command"]["title"].as_str().unwrap().contains(warning));
+    assert!(lens.unwrap()["command"]["arguments"][0]["text"].as_str().unwrap().contains(warning));
+    editor.end();
+}

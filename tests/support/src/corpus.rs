@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock};
 
 use itertools::Itertools;
 use paramcheck_expected as expected;
-use paramcheck_expected::{Case, DIAGNOSTICS, Expectations};
+use paramcheck_expected::{Case, Expectations};
 use paramcheck_interface::Language;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
@@ -107,7 +107,7 @@ pub fn examples_of(folder: &str) -> impl Iterator<Item = &'static Entry> {
 
 /// A recorded count of a case. Those that `paramcheck test` cannot compare are in the notes.
 pub fn count(case: &Case, key: &str) -> Option<u64> {
-    let compared = case.configuration.facts.get(key).map(|count| count.parse().unwrap());
+    let compared = case.configuration.counts.get(key).map(|count| count.parse().unwrap());
     compared.or(case.configuration.notes[key].as_u64())
 }
 
@@ -134,7 +134,7 @@ impl Entry {
 
     /// Whether an error is expected.
     pub fn is_rejected(&self) -> bool {
-        self.case.configuration.facts.get(DIAGNOSTICS).is_some_and(|codes| codes.contains('E'))
+        self.case.configuration.diagnostics.iter().flatten().any(|code| code.starts_with('E'))
     }
 }
 

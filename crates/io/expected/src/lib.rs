@@ -64,9 +64,10 @@ pub struct Configuration {
     pub is_partial: bool,
     /// Declarations of additional properties, as for `--property`.
     pub properties: Vec<String>,
-    /// The expected state-space counts and, under [`DIAGNOSTICS`], the expected diagnostic codes, in printed
-    /// form.
-    pub facts: BTreeMap<String, String>,
+    /// The expected state-space counts, in printed form.
+    pub counts: BTreeMap<String, String>,
+    /// The codes of the expected errors and warnings, if they are to be compared.
+    pub diagnostics: Option<Vec<String>>,
     /// Free-form data about the model. It is not compared.
     pub notes: Json,
 }
@@ -328,14 +329,11 @@ impl Configuration {
 
             "counts" => {
                 for entry in entries(entry.table("counts = { states = 12 }")?) {
-                    self.facts.insert(entry.key.to_owned(), entry.count()?.to_string());
+                    self.counts.insert(entry.key.to_owned(), entry.count()?.to_string());
                 }
             }
 
-            DIAGNOSTICS => {
-                let codes = entry.strings(r#"diagnostics = ["E0203"]"#)?;
-                self.facts.insert(DIAGNOSTICS.to_owned(), format!("[{}]", codes.join(", ")));
-            }
+            DIAGNOSTICS => self.diagnostics = Some(entry.strings(r#"diagnostics = ["E0203"]"#)?),
             "notes" => self.notes = json(entry.item),
 
             _ => return Err(entry.unknown(SETTINGS)),

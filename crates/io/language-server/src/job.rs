@@ -115,6 +115,8 @@ pub(crate) struct Report {
     pub(crate) text: String,
     /// The first steps of the counterexample.
     pub(crate) steps: Vec<ReportedStep>,
+    /// The messages of the warnings that the check has found.
+    warnings: Vec<String>,
     /// The name of the property that shows the cause of a warning. It is checked after the others.
     pub(crate) follow_up: Option<String>,
 }
@@ -127,6 +129,21 @@ pub(crate) struct ReportedStep {
 }
 
 impl Report {
+    /// Moves the warnings to the text. The first also goes in the title, which is all that a code lens shows.
+    fn with_warnings_shown(mut self) -> Self {
+        let warnings = std::mem::take(&mut self.warnings);
+        if let Some((first, others)) = warnings.split_first() {
+            self.title += &format!("; warning: {first}");
+            if !others.is_empty() {
+                self.title += &format!(" (and {} more)", others.len());
+            }
+        }
+        for warning in warnings {
+            self.text += &format!("    warning: {warning}\n");
+        }
+        self
+    }
+
     /// Adds the runtime `errors` that the search has found.
     pub(crate) fn with_errors(mut self, errors: &[Report]) -> Self {
         for error in errors {
@@ -151,14 +168,15 @@ impl Report {
                 &format!("    {}: {}\n", detail.key.replace('-', " "), detail.text.replace('\n', "\n      "));
         }
         let result = Decision { property: property.to_owned(), verdict: Verdict::Unknown };
-        Some(Report { result, title, text, steps: Vec::new(), follow_up: None })
+        Some(Report { result, title, text, steps: Vec::new(), warnings: Vec::new(), follow_up: None })
     }
 
     /// Creates the report for a property whose job has failed.
     pub(crate) fn unknown(property: &str, reason: &str) -> Self {
         let title = format!("unknown {property}: {reason}");
         let result = Decision { property: property.to_owned(), verdict: Verdict::Unknown };
-        Report { result, text: format!("{title}\n"), title, steps: Vec::new(), follow_up: None }
+        let text = format!("{title}\n");
+        Report { result, text, title, steps: Vec::new(), warnings: Vec::new(), follow_up: None }
     }
 
     /// Reduces the report to its verdict line, to save memory.
@@ -278,7 +296,7 @@ impl Pipes {
         let output = BufReader::new(self.output.take(MAX_REPLY_BYTES));
         for event in Deserializer::from_reader(output).into_iter::<Event>().map_while(Result::ok) {
             let reply = match (event.event.as_str(), event.outcome, event.property.zip(event.details)) {
-                ("verdict", Some(report), _) => Reply::Verdict(report),
+                ("verdict", Some(report), _) => Reply::Verdict(report.with_warnings_shown()),
                 ("interim", _, Some((property, details))) => {
                     Reply::Interim { diagnosis: Report::interim(&property, &details), property }
                 }
