@@ -11,6 +11,7 @@ use crate::source::Span;
 
 mod input;
 mod lexer;
+mod lookalikes;
 pub mod operators;
 mod quotes;
 mod token;

@@ -11,6 +11,7 @@ use nom::combinator::{map, opt, recognize};
 use nom::sequence::{pair, preceded};
 use nom::{IResult, Parser};
 
+use super::lookalikes;
 use super::quotes::{Groups, quoted};
 use super::token::{Spelled, Token, TokenKind, shortened};
 use super::vocabulary::{Comments, Irregular, MAX_DIAGNOSTICS, Vocabulary};
@@ -164,6 +165,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
 
     let end = Span::new(text.len(), text.len());
     lexed.tokens.push(Token { kind: TokenKind::End, span: end, starts_line });
+    lexed.diagnostics.extend(lookalikes::check(text, &lexed.tokens));
     quotes.report::<V>(text, &mut lexed.diagnostics);
     language.revise(&mut lexed.tokens);
     lexed
@@ -365,7 +367,7 @@ pub(super) fn is_name_continue(c: char) -> bool {
 }
 
 /// Whether `c` is invisible, like zero-width spaces and directional marks.
-fn is_invisible(c: char) -> bool {
+pub(super) fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
