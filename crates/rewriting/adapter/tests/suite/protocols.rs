@@ -2,6 +2,7 @@
 
 mod bounds;
 mod caps;
+mod certified_liveness;
 mod clauses;
 mod clocks;
 mod counters;

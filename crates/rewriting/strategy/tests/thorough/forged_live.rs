@@ -69,12 +69,11 @@ impl Offer {
     /// Weakens the fairness assumption, and updates the certificate's header to match.
     fn demote(&mut self, most: Strength) {
         Arc::make_mut(&mut self.system.expansion.system).fairness = self.system.fairness.at_most(most);
-        for own in self.proof.fairness.iter_mut().flatten() {
-            let stronger =
-                [Strength::Progress, Strength::Weak, Strength::Strong].into_iter().filter(|it| *it > most);
-            if stronger.map(print::declaration).any(|words| words == own.strength) {
-                own.strength = print::declaration(most).to_owned();
-            }
+        let fairness = &self.system.fairness;
+        let demoted = print::items(&self.system, fairness).into_iter().zip(fairness.strengths());
+        for (own, (item, strength)) in self.proof.fairness.iter_mut().flatten().zip(demoted) {
+            own.item = item;
+            own.strength = print::declaration(strength).to_owned();
         }
     }
 

@@ -11,7 +11,7 @@ use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_rewriting_rules::live::{Fairness, NamedLiveness};
+use paramcheck_rewriting_rules::live::{Fairness, NamedLiveness, Strength};
 use paramcheck_rewriting_test_support::random::live::queries;
 use paramcheck_rewriting_test_support::random::{live as random, quantified_interaction};
 use paramcheck_rewriting_test_support::{NetModel, case, system};
@@ -54,9 +54,11 @@ pub(super) fn prove(
         budget,
     };
     let LivenessOutcome::Proved(certificate) = decide(&problem, &mut |_| false) else { return None };
+    let certificate: LivenessCertificate =
+        serde_json::from_str(&serde_json::to_string(&certificate).unwrap()).unwrap();
     let checked = check(system, live, fairness, &certificate, budget);
     assert!(matches!(checked, Ok(()) | Err(Rejection::Stopped(_))), "{checked:?}, {name}");
-    checked.ok().map(|()| *certificate)
+    checked.ok().map(|()| certificate)
 }
 
 fn small_nets(system: &NetModel) -> Vec<Net> {
@@ -107,6 +109,28 @@ fn proofs_and_fair_cycles_agree() {
     assert_enough!(tally.with_quantifiers > 10, "{tally:?}");
     // Few random properties need more than the cycles.
     assert_enough!(!is_long() || tally.with_lemmas > 10 && tally.with_witness >= 2, "{tally:?}");
+}
+
+/// The strategy tries the lower fairness levels first, but `certify` grants the declared strengths.
+#[test]
+fn a_proof_at_a_lower_level_is_accepted_under_the_declared_fairness() {
+    let mut accepted = 0;
+    for seed in seeds(count(15, 200), 300) {
+        let (text, system) = random::system(seed);
+        let (declared, lives) = queries(&system, seed);
+        for (live, level) in lives.iter().cartesian_product([Strength::Progress, Strength::Weak]) {
+            let name = format!("seed {seed}, {}, {level:?}, {declared:?}\n{text}", live.text);
+            if let Some(certificate) = prove(&system, live, &declared.at_most(level), EFFORT, &name) {
+                assert_eq!(
+                    check(&system, live, &declared, &certificate, &Budget::unlimited()),
+                    Ok(()),
+                    "{name}"
+                );
+                accepted += 1;
+            }
+        }
+    }
+    assert_enough!(accepted > 30, "{accepted}");
 }
 
 #[test]

@@ -72,7 +72,7 @@ pub struct LivenessCertificate {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FairItem {
-    /// The item, such as `each toss` or `*`.
+    /// The item, such as `each toss` or `*`, as it is printed for the strengths of the certificate.
     pub item: String,
     /// The words that declare its strength: `unfair`, `progress`, `fair weak` or `fair strong`.
     pub strength: String,

@@ -87,9 +87,10 @@ impl<'a> Reader<'a> {
     /// Returns the fairness that the proof assumes. The model determines the actions, and the certificate only their
     /// strengths.
     fn fairness(&self, granted: &Fairness, given: &[data::FairItem]) -> Result<Fairness, Rejection> {
-        let items = print::items(self.system, granted);
-        if !items.iter().eq(given.iter().map(|entry| &entry.item)) {
-            return Err(malformed("fairness", "it is for other declarations than those of the model"));
+        let other_declarations =
+            || malformed("fairness", "it is for other declarations than those of the model");
+        if given.len() != granted.strengths().count() {
+            return Err(other_declarations());
         }
         let strengths = Section::Main.read_each("fairness", given, |entry| {
             let mut strengths =
@@ -104,7 +105,13 @@ impl<'a> Reader<'a> {
             return Err(malformed("fairness", "it assumes progress for an action that is `unfair`"));
         }
         let mut strengths = strengths.into_iter();
-        Ok(granted.map(|_| strengths.next().expect("each item has a strength")))
+        let assumed = granted.map(|_| strengths.next().expect("each item has a strength"));
+
+        // Subjects of one strength share an item, so the items depend on the assumed strengths, not on the granted ones.
+        if !print::items(self.system, &assumed).iter().eq(given.iter().map(|entry| &entry.item)) {
+            return Err(other_declarations());
+        }
+        Ok(assumed)
     }
 
     fn places(&self, names: &[String]) -> Result<Places, String> {
