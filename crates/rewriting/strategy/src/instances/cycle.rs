@@ -3,7 +3,7 @@
 use itertools::{Itertools, izip};
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, Participant, State};
-use paramcheck_rewriting_protocol::model::CHOICE;
+use paramcheck_rewriting_protocol::model::{ActionId, Arrow, CHOICE, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_protocol::temporal::{Assumption, Unit};
 use paramcheck_rewriting_rules::live::fairness::Subject;
@@ -188,12 +188,17 @@ impl<'a> Cycle<'a> {
                     && protocol.cases(id).all(|case| protocol.obstacle_to_each(case).is_none());
                 let fires = self.taken.iter().any(|taken| taken.origin == step.origin);
                 if can_divide && fires {
-                    let action = &protocol.actions[id].name;
+                    // `--fairness` may have changed the strength, but a second declaration must agree with the first.
+                    let declared = protocol.fairness.named.get(&subject).map_or(strength, |it| it.strength);
+                    let remedy = match each_item(protocol, id) {
+                        Some(item) => format!("declare `{} each {item};`", declaration(declared)),
+                        None => "write the transition as an action, and declare that with `each`".to_owned(),
+                    };
                     return Some(format!(
-                        "the cycle never fires `{}`: it is fair only because `{action}` fires with other values; to be \
-                         fair to each value, declare `{} each {action};`",
+                        "the cycle never fires `{}`: it is fair only because `{}` fires with other values; to be \
+                         fair to each value, {remedy}",
                         self.name(at, step),
-                        declaration(strength)
+                        protocol.actions[id].name
                     ));
                 }
             }
@@ -232,4 +237,36 @@ impl<'a> Cycle<'a> {
             instance.protocol.architecture.types[instance.type_of(blocker)].states[marking[blocker]].name
         ))
     }
+}
+
+/// Returns an item that names the action `id` after `each`.
+///
+/// A transition is named by its type and one source state. That also names every other transition between these states,
+/// so there is no item unless the declaration would be valid for all of them.
+fn each_item(protocol: &Protocol, id: ActionId) -> Option<String> {
+    let action = &protocol.actions[id];
+    let Some(Arrow { owner, from: sources, to, .. }) = &action.arrow else {
+        return Some(action.name.clone());
+    };
+
+    let fairness = &protocol.fairness;
+    let subject = |id: ActionId| Subject::Action(id.index());
+    let allows_each = |other: ActionId| {
+        // The first parameter is `self`.
+        protocol.written_parameters(other).len() > 1
+            && protocol.obstacle_to_each(other).is_none()
+            && fairness.union_of(subject(other)).is_none()
+            && fairness.of([subject(other)]) == fairness.of([subject(id)])
+    };
+
+    let ty = &protocol.architecture.types[*owner];
+    for from in sources {
+        let is_named = |arrow: &Arrow| arrow.owner == *owner && arrow.to == *to && arrow.from.contains(from);
+        let mut named =
+            protocol.actions.enumerate().filter(|(_, it)| it.arrow.as_ref().is_some_and(is_named));
+        if named.all(|(other, _)| allows_each(other)) {
+            return Some(format!("{}.{} -> {}", ty.name, ty.states[*from].name, ty.states[(*to)?].name));
+        }
+    }
+    None
 }
