@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_interface::{Stuck, Wait};
-use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State};
+use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State, reference};
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::{ActionId, Initial, Protocol, Statement};
 use paramcheck_rewriting_protocol::semantics::{
@@ -46,13 +46,22 @@ struct Way {
     awaited: Cause,
     /// For a passive way, the component that would take the step.
     holder: Option<ComponentId>,
+    /// Whether the action is enabled for the component with other arguments, with which it does not change it.
+    is_otherwise_enabled: bool,
 }
 
 impl Way {
     /// Returns the way of an action that involves no component, and that has an unmet need of shared variables.
     fn of_shared(&(action, need): &(ActionId, Need)) -> Way {
         let awaited = Cause { is_shared: true, ..Cause::default() };
-        Way { is_passive: true, step: Move::Action(action), needs: vec![need], awaited, holder: None }
+        Way {
+            is_passive: true,
+            step: Move::Action(action),
+            needs: vec![need],
+            awaited,
+            holder: None,
+            is_otherwise_enabled: false,
+        }
     }
 
     /// Whether the step stays disabled until `component` changes.
@@ -70,6 +79,20 @@ struct Candidate {
     is_indirect: bool,
     /// The number of false conjuncts, if the step is an action.
     distance: usize,
+    stake: Stake,
+}
+
+/// The evidence that a step is the one that a component waits for.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stake {
+    /// It is an action of another component, for which this one is no more ready than at the start.
+    Bystander,
+    /// The same, but the action is its own.
+    Actor,
+    /// It is [prepared](Involved::is_prepared) for the step.
+    Prepared,
+    /// It is prepared, and the only obstacle is a change of its own variables, as for a closed stage that still has items.
+    HeldBack,
 }
 
 /// The ways of each stuck component.
@@ -115,12 +138,16 @@ impl Explainer<'_> {
             stuck.iter().map(|&id| (id, self.continuation(id, local))).collect();
         let mut candidates: BTreeMap<_, _> = stuck.iter().map(|&id| (id, BTreeSet::new())).collect();
         let mut of_shared = BTreeSet::new();
-        let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
+        let statistics = if local.is_some() { instance.protocol.statistics() } else { Vec::new() };
+        let enabled = self.enabled_actions();
+        let is_complete = self.interpreter.disabled_steps(self.state, &statistics, &mut |step| {
             for &involved in &step.involved {
                 if let Some(known) = candidates.get_mut(&involved.component)
                     && continuations[&involved.component].allows(instance, step.origin)
                 {
-                    known.extend(candidate(instance, &step, involved));
+                    let is_enabled =
+                        step.origin.action().is_some_and(|id| enabled.contains(&(id, involved.component)));
+                    known.extend(candidate(instance, &step, involved, is_enabled));
                 }
             }
             if let (Origin::Action(action), []) = (step.origin, &step.involved[..])
@@ -166,6 +193,21 @@ impl Explainer<'_> {
 
         // The cases of one action often wait for the same thing.
         Ok(waits.into_iter().unique_by(|wait| wait.text.clone()).collect())
+    }
+
+    /// Returns the enabled actions, each with the components among its arguments. If they are too many, it returns none.
+    fn enabled_actions(&self) -> BTreeSet<(ActionId, ComponentId)> {
+        let instance = self.interpreter.instance;
+        let mut enabled = BTreeSet::new();
+        for step in
+            self.interpreter.steps(self.state, &self.interpreter.known(self.state)).unwrap_or_default()
+        {
+            let Some(action) = step.origin.action() else { continue };
+            for case in instance.protocol.cases(action) {
+                enabled.extend(step.components(instance).into_iter().map(|component| (case, component)));
+            }
+        }
+        enabled
     }
 
     /// Removes the ways that make a resource seem to wait for a component that only wants it.
@@ -247,6 +289,9 @@ impl Explainer<'_> {
             _ if agents.is_empty() => format!("`{step}` needs {quoted}"),
             _ => format!("{text}: `{step}` needs {quoted}"),
         };
+        if way.is_otherwise_enabled {
+            text += ", for other arguments than those with which it is enabled";
+        }
 
         let awaited = self.names(&way.awaited.components);
         Wait { agents, awaited, awaits_shared: way.awaited.is_shared, step: Some(step.clone()), needs, text }
@@ -317,7 +362,7 @@ impl Explainer<'_> {
         let instance = self.interpreter.instance;
         let mut ready = Vec::new();
         let mut unready = Vec::new();
-        let is_complete = self.interpreter.disabled_steps(self.state, &mut |step| {
+        let is_complete = self.interpreter.disabled_steps(self.state, &[], &mut |step| {
             let is_in_source = step.obstacles[0].need != Need::Source;
             let is_ready = match step.origin {
                 Origin::Action(_) => is_in_source,
@@ -355,7 +400,7 @@ impl Explainer<'_> {
     }
 
     /// Words an obstacle as the object of "needs".
-    fn reason(&self, Obstacle { need, cause }: &Obstacle) -> String {
+    fn reason(&self, Obstacle { need, cause, .. }: &Obstacle) -> String {
         let components = self.components(cause);
         let quoted = self.need(*need).unwrap_or_default();
         match need {
@@ -420,10 +465,17 @@ fn is_eager(step: &Disabled, involved: &Involved) -> bool {
     involved.readiness == Readiness::Ready && (involved.is_changed || is_guarded)
 }
 
-/// Returns `step` as a candidate for the component that is `involved`, unless that is not ready for it.
-fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Option<Candidate> {
-    let Involved { component, readiness, is_changed } = involved;
-    if readiness == Readiness::NotReady {
+/// Returns `step` as a candidate for the component that is `involved`, unless that is not ready for it. An action may be
+/// enabled for that component with other arguments.
+fn candidate(
+    instance: &Instance<'_>,
+    step: &Disabled,
+    involved: Involved,
+    is_otherwise_enabled: bool,
+) -> Option<Candidate> {
+    let Involved { component, readiness, is_changed, .. } = involved;
+    let stake = stake(instance, step, involved);
+    if readiness == Readiness::NotReady && stake != Stake::HeldBack || is_otherwise_enabled && !is_changed {
         return None;
     }
 
@@ -443,8 +495,32 @@ fn candidate(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Op
     let needs = obstacles.iter().map(|obstacle| obstacle.need).sorted().dedup().collect();
     let is_passive = readiness == Readiness::Untested;
     let holder = if is_passive { waiting_actor(step) } else { None };
-    let way = Way { is_passive, step: seen, needs, awaited, holder };
-    Some(Candidate { way, is_indirect: own.is_some() || !is_changed, distance })
+    let way = Way { is_passive, step: seen, needs, awaited, holder, is_otherwise_enabled };
+    Some(Candidate { way, is_indirect: own.is_some() || !is_changed, distance, stake })
+}
+
+fn stake(instance: &Instance<'_>, step: &Disabled, involved: Involved) -> Stake {
+    let Involved { component, is_changed, is_prepared, .. } = involved;
+    let Origin::Action(action) = step.origin else { return Stake::Prepared };
+    if !is_prepared {
+        let mut arguments = instance.protocol.actions[action].parameters.iter().zip(&step.arguments);
+        let actor = arguments.find(|(parameter, _)| instance.protocol.is_actor(&parameter.ty));
+        let is_own = actor.is_some_and(|(_, value)| *value == reference(component));
+        return if is_own { Stake::Actor } else { Stake::Bystander };
+    }
+
+    // A transition from another state is not one that the component waits for.
+    match &step.obstacles[..] {
+        [only]
+            if is_changed
+                && only.is_acquired
+                && only.cause.is_only(component)
+                && only.need != Need::Source =>
+        {
+            Stake::HeldBack
+        }
+        _ => Stake::Prepared,
+    }
 }
 
 /// Returns the only component that is ready for an action and that it would change, if others keep it from taking the action.
@@ -456,10 +532,18 @@ fn waiting_actor(step: &Disabled) -> Option<ComponentId> {
 }
 
 /// Selects the ways of one component: the direct ones, if it has a part in any, and for each action the arguments with which
-/// that is closest to being enabled.
+/// that is closest to being enabled. If it is prepared for no direct way, a step that holds it back says more than the
+/// steps of other components.
 fn best(candidates: &BTreeSet<Candidate>) -> Vec<Way> {
-    let has_direct = candidates.iter().any(|candidate| !candidate.is_indirect && !candidate.way.is_passive);
-    let kept = candidates.iter().filter(|candidate| !has_direct || !candidate.is_indirect).collect_vec();
+    let direct = candidates.iter().filter(|it| !it.is_indirect && !it.way.is_passive).collect_vec();
+    let is_held_back = candidates.iter().any(|candidate| candidate.stake == Stake::HeldBack)
+        && direct.iter().all(|candidate| candidate.stake != Stake::Prepared);
+    let is_kept = |candidate: &&Candidate| match candidate.stake {
+        Stake::HeldBack => is_held_back,
+        Stake::Bystander if is_held_back => false,
+        _ => direct.is_empty() || !candidate.is_indirect,
+    };
+    let kept = candidates.iter().filter(is_kept).collect_vec();
 
     let least =
         kept.iter().map(|candidate| (candidate.way.step, candidate.distance)).into_grouping_map().min();
@@ -492,8 +576,12 @@ fn merged(ways: &[Way]) -> Vec<Way> {
     let is_choice = |way: &Way| way.awaited.is_choice || way.awaited.components.len() <= 1;
     let mut merged: Vec<Way> = Vec::new();
     for way in ways {
-        let is_alike =
-            |other: &&mut Way| other.step == way.step && other.needs == way.needs && is_choice(other);
+        let is_alike = |other: &&mut Way| {
+            other.step == way.step
+                && other.needs == way.needs
+                && other.is_otherwise_enabled == way.is_otherwise_enabled
+                && is_choice(other)
+        };
         match merged.iter_mut().find(is_alike) {
             Some(other) if is_choice(way) => {
                 other.awaited.components.extend(&way.awaited.components);

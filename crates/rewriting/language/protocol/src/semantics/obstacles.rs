@@ -15,7 +15,9 @@ use super::conjuncts::{Conjunct, split};
 use super::evaluate::{Evaluator, compare};
 use super::{Interpreter, Origin, UNSET};
 use crate::instance::{InteractionId, Participant, State, component, reference};
-use crate::model::{ActionId, Expr, ExprKind, ExprOrigin, Local, Place, Quantifier, Statement};
+use crate::model::{
+    ActionId, Expr, ExprKind, ExprOrigin, Initial, Local, Place, Quantifier, Statement, VariableId,
+};
 
 /// The maximum number of choices of arguments that are examined for one action, and of interactions.
 const MAX_CHOICES: usize = 20_000;
@@ -43,6 +45,8 @@ pub struct Obstacle {
     pub need: Need,
     /// The part of the state that violates it.
     pub cause: Cause,
+    /// Whether it is a conjunct about one component, which would hold if that had its initial values.
+    pub is_acquired: bool,
 }
 
 /// A requirement of a step.
@@ -87,6 +91,8 @@ pub struct Involved {
     pub readiness: Readiness,
     /// Whether the step would change the component.
     pub is_changed: bool,
+    /// Whether the component passes a test that it would fail with its initial values. So it has something to do in the step.
+    pub is_prepared: bool,
 }
 
 /// The outcome of the first test of a component in a guard. That is usually the test of its state.
@@ -100,13 +106,31 @@ pub enum Readiness {
     Untested,
 }
 
+/// The state whose disabled steps are listed.
+#[derive(Clone, Copy)]
+struct Situation<'a> {
+    state: &'a State,
+    /// The same state [with initial values](Interpreter::with_initial_values).
+    reset: &'a State,
+    /// The variables whose changes do not count.
+    ignored: &'a [VariableId],
+}
+
 impl Interpreter<'_> {
     /// Calls `each` with the disabled steps of `state`. Returns `false` if they are too many, and some were skipped.
+    /// A change of an `ignored` variable is no change of its component.
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub fn disabled_steps(&self, state: &State, each: &mut dyn FnMut(Disabled)) -> Result<bool, Stop> {
+    pub fn disabled_steps(
+        &self,
+        state: &State,
+        ignored: &[VariableId],
+        each: &mut dyn FnMut(Disabled),
+    ) -> Result<bool, Stop> {
         let instance = self.instance;
+        let reset = self.with_initial_values(state);
+        let situation = Situation { state, reset: &reset, ignored };
         let known = self.known(state);
         let mut is_complete = instance.interactions.len() <= MAX_CHOICES;
         for (id, action) in instance.protocol.actions.enumerate() {
@@ -116,7 +140,7 @@ impl Interpreter<'_> {
             let types = action.parameters.iter().map(|parameter| &parameter.ty).collect_vec();
             let mut choices = 0;
             let listed = self.choose(&types, &known, &mut |arguments, _| {
-                if let Some(step) = self.disabled_action(id, &conjuncts, arguments, state)? {
+                if let Some(step) = self.disabled_action(id, &conjuncts, arguments, situation)? {
                     each(step);
                 }
                 choices += 1;
@@ -130,11 +154,25 @@ impl Interpreter<'_> {
         }
 
         for id in instance.interactions.indices().take(MAX_CHOICES) {
-            if let Some(step) = self.disabled_interaction(id, state)? {
+            if let Some(step) = self.disabled_interaction(id, situation)? {
                 each(step);
             }
         }
         Ok(is_complete)
+    }
+
+    /// Returns `state` with an initial value in each slot for which these are listed.
+    fn with_initial_values(&self, state: &State) -> State {
+        let mut reset = state.clone();
+        for (id, slot) in self.instance.slots.enumerate() {
+            if let Initial::OneOf(values) = &slot.initial
+                && !values.contains(&state[id])
+                && let Some(first) = values.first()
+            {
+                reset[id] = *first;
+            }
+        }
+        reset
     }
 
     fn disabled_action(
@@ -142,7 +180,7 @@ impl Interpreter<'_> {
         id: ActionId,
         conjuncts: &[Conjunct<'_>],
         arguments: &[i64],
-        state: &State,
+        Situation { state, reset, ignored }: Situation<'_>,
     ) -> Result<Option<Disabled>, Stop> {
         let protocol = self.instance.protocol;
         let action = &protocol.actions[id];
@@ -150,6 +188,7 @@ impl Interpreter<'_> {
 
         let mut obstacles = Vec::new();
         let mut tested = BTreeMap::new();
+        let mut prepared = BTreeSet::new();
         for (position, &Conjunct { condition, span }) in conjuncts.iter().enumerate() {
             // A runtime error is usually excluded by an earlier conjunct.
             let Some(value) = evaluator.closed(condition)? else { continue };
@@ -168,8 +207,14 @@ impl Interpreter<'_> {
                 let fails = value == 0 && cause.is_only(component);
                 tested.entry(component).or_insert(if fails { Readiness::NotReady } else { Readiness::Ready });
             }
+
+            let is_acquired = !cause.is_shared
+                && cause.components.len() == 1
+                && Evaluator::new(self, reset, arguments).closed(condition)? != Some(value);
             if value == 0 {
-                obstacles.push(Obstacle { need, cause });
+                obstacles.push(Obstacle { need, cause, is_acquired });
+            } else if is_acquired {
+                prepared.extend(cause.components);
             }
         }
         if obstacles.is_empty() {
@@ -177,17 +222,26 @@ impl Interpreter<'_> {
         }
 
         let mut changed = BTreeSet::new();
-        evaluator.add_changed(&action.body.block, &mut changed)?;
+        evaluator.add_changed(&action.body.block, ignored, &mut changed)?;
         let owner = if action.arrow.is_some() { component(arguments[0]) } else { None };
         let mut involved = Vec::new();
         for component in owner.into_iter().chain(changed.iter().copied()).unique() {
             let readiness = tested.get(&component).copied().unwrap_or(Readiness::Untested);
-            involved.push(Involved { component, readiness, is_changed: changed.contains(&component) });
+            involved.push(Involved {
+                component,
+                readiness,
+                is_changed: changed.contains(&component),
+                is_prepared: prepared.contains(&component),
+            });
         }
         Ok(Some(Disabled { origin: Origin::Action(id), arguments: arguments.to_vec(), obstacles, involved }))
     }
 
-    fn disabled_interaction(&self, id: InteractionId, state: &State) -> Result<Option<Disabled>, Stop> {
+    fn disabled_interaction(
+        &self,
+        id: InteractionId,
+        Situation { state, ignored, .. }: Situation<'_>,
+    ) -> Result<Option<Disabled>, Stop> {
         let instance = self.instance;
         let mut obstacles = Vec::new();
         let mut involved = Vec::new();
@@ -198,7 +252,7 @@ impl Interpreter<'_> {
             for (_, transition) in instance.protocol.transitions_on(instance.type_of(component), port) {
                 if evaluator.closed(&transition.body.guard)? != Some(0) {
                     need = None;
-                    evaluator.add_changed(&transition.body.block, &mut changed)?;
+                    evaluator.add_changed(&transition.body.block, ignored, &mut changed)?;
                 } else if need.is_some()
                     && let Some(guard) = transition.arrow.guard
                     && evaluator.closed(transition.body.guard.conjuncts()[0])? == Some(1)
@@ -209,9 +263,14 @@ impl Interpreter<'_> {
 
             let has_port = need != Some(Need::Port(port));
             let readiness = if has_port { Readiness::Ready } else { Readiness::NotReady };
-            involved.push(Involved { component, readiness, is_changed: !changed.is_empty() });
+            involved.push(Involved {
+                component,
+                readiness,
+                is_changed: !changed.is_empty(),
+                is_prepared: has_port,
+            });
             let cause = Cause { components: [component].into(), ..Cause::default() };
-            obstacles.extend(need.map(|need| Obstacle { need, cause }));
+            obstacles.extend(need.map(|need| Obstacle { need, cause, is_acquired: false }));
         }
 
         let step = Disabled { origin: Origin::Interaction(id), arguments: Vec::new(), obstacles, involved };
@@ -341,9 +400,15 @@ impl Evaluator<'_> {
     }
 
     /// Adds the components that `block` would change. It skips each statement that has a runtime error.
-    fn add_changed(&mut self, block: &[Statement], changed: &mut BTreeSet<ComponentId>) -> Result<(), Stop> {
+    fn add_changed(
+        &mut self,
+        block: &[Statement],
+        ignored: &[VariableId],
+        changed: &mut BTreeSet<ComponentId>,
+    ) -> Result<(), Stop> {
         for statement in block {
             match statement {
+                Statement::Assign { place, .. } if ignored.contains(&place.variable) => {}
                 Statement::Assign { place, value } => {
                     // Any value but a constant may differ by the time that the step is enabled.
                     let constant = value.as_ref().and_then(|value| match value.kind {
@@ -360,13 +425,13 @@ impl Evaluator<'_> {
                 }
                 Statement::If(condition, then, otherwise) => {
                     if let Some(value) = self.closed(condition)? {
-                        self.add_changed(if value == 0 { otherwise } else { then }, changed)?;
+                        self.add_changed(if value == 0 { otherwise } else { then }, ignored, changed)?;
                     }
                 }
                 Statement::For(name, body) => {
                     for value in self.rounds(name, body, &[])? {
                         self.bind(name, value);
-                        self.add_changed(body, changed)?;
+                        self.add_changed(body, ignored, changed)?;
                     }
                 }
                 Statement::Fail(..) => {}
