@@ -347,6 +347,19 @@ fn quantified_types(model: &Model) -> Vec<&data::Type> {
     binders.into_iter().flat_map(data::Binder::groups).map(|group| &group.domain).collect()
 }
 
+/// Returns the types of the fields, if the `domain` of a binder is one variant. The parser takes `Msg.put` for a set there.
+fn variant_fields<'m>(domain: &data::Type, bodies: &FxHashMap<&str, &'m TypeBody>) -> Vec<&'m data::Type> {
+    if let data::Type::Members(collection) = domain
+        && let data::Kind::Field(owner, wanted) = &collection.kind
+        && let data::Kind::Name(name) = &owner.kind
+        && let Some(TypeBody::Variants(variants)) = bodies.get(name.text.as_str())
+        && let Some(variant) = variants.iter().find(|variant| variant.name.text == wanted.text)
+    {
+        return variant.fields.iter().map(|group| &group.domain).collect();
+    }
+    Vec::new()
+}
+
 /// Returns the names of the types that occur in an index, in a member of a set, or in a quantifier of a property.
 fn index_names(model: &Model) -> FxHashSet<&str> {
     let bodies: FxHashMap<_, _> =
@@ -357,7 +370,10 @@ fn index_names(model: &Model) -> FxHashSet<&str> {
         variables(model).into_iter().flat_map(|group| &group.declared).flat_map(|declared| &declared.indices),
     );
 
-    pending.extend(quantified_types(model));
+    for domain in quantified_types(model) {
+        pending.push(domain);
+        pending.extend(variant_fields(domain, &bodies));
+    }
 
     let mut names = FxHashSet::default();
     while let Some(ty) = pending.pop() {

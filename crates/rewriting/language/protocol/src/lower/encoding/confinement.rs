@@ -14,13 +14,18 @@ use crate::codes;
 use crate::lower::declarations::types::unbounded_range;
 use crate::lower::values::expression::Lowering;
 use crate::lower::values::sequences::POSITION;
-use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement};
+use crate::model::{
+    Arithmetic, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Statement, build, is_same,
+};
 
 /// Checks the names that an ideal expression binds. If `violating` is given, the expression violates a safety property
 /// whenever it is evaluated and has that value.
 pub(super) fn check(protocol: &Protocol, ideal: &Expr, violating: Option<bool>) -> Lowering<()> {
     match &ideal.kind {
         ExprKind::Not(inner) => check(protocol, inner, violating.map(|value| !value)),
+        ExprKind::And(operands) if let Some(cases) = evaluated_cases(operands, violating) => {
+            check(protocol, cases, violating)
+        }
         ExprKind::And(operands) | ExprKind::Or(operands) => {
             let one_suffices = violating == Some(matches!(ideal.kind, ExprKind::Or(_)));
             for (position, operand) in operands.iter().enumerate() {
@@ -45,6 +50,24 @@ pub(super) fn check(protocol: &Protocol, ideal: &Expr, violating: Option<bool>) 
             ideal.operands().into_iter().try_for_each(|operand| check(protocol, operand, None))
         }
     }
+}
+
+/// Returns the last of some `conjuncts`, if the others have no effect on whether the safety property is violated.
+///
+/// A quantifier over variants becomes `(b | true) & (a & b)`, or the same with `a | b`, to have the faults of each case.
+/// If one case suffices for a violation, the copy of `b` adds none: `a` violates the property, or `b` is evaluated anyway.
+fn evaluated_cases(conjuncts: &[Expr], violating: Option<bool>) -> Option<&Expr> {
+    let (last, copies) = conjuncts.split_last()?;
+    let cases = match (&last.kind, violating?) {
+        (ExprKind::And(cases), false) | (ExprKind::Or(cases), true) => &cases[..],
+        _ => std::slice::from_ref(last),
+    };
+    let is_copy = |conjunct: &Expr| {
+        let ExprKind::Or(operands) = &conjunct.kind else { return false };
+        let [copy, otherwise] = &operands[..] else { return false };
+        build::is(otherwise, true) && cases.iter().any(|case| is_same(case, copy, &[]))
+    };
+    copies.iter().all(is_copy).then_some(last)
 }
 
 /// Checks the names that a block binds. Its `let` statements have been expanded. `span` is that of the step.
