@@ -13,6 +13,7 @@ interface Counterexample {
   summary: string;
   state: Row[];
   facts: { label: string; text: string }[];
+  violated?: string[];
 }
 
 type Shown = Counterexample & { isReachable: boolean };
@@ -101,13 +102,14 @@ function Table({ rows }: { rows: Row[] }) {
   );
 }
 
-export function Induction({ summary, state, facts, isReachable }: Shown) {
+export function Induction({ summary, state, facts, violated, isReachable }: Shown) {
+  const exceptions = violated ? ` except ${violated.map((name) => `\`${name}\``).join(", ")}` : "";
   return (
     <div class="induction stack">
       <h3>{capitalized(kindOf(isReachable))}</h3>
       <p>
         <Prose text={capitalized(summary)} />.
-        {!isReachable && " This state satisfies all invariants, but may be unreachable."}
+        {!isReachable && <Prose text={` This state satisfies all invariants${exceptions}, but may be unreachable.`} />}
         {state.some((row) => row.variables.some((cell) => cell.is_initial_element)) &&
           " Array elements that are not shown have their initial values."}
       </p>

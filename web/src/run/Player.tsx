@@ -70,7 +70,11 @@ export function Player({ run, position, onPosition, onPlay }: Positioned & { onP
 export function LoopNote({ run }: { run: Run }) {
   const start = loopStart(run);
   if (start === null) return null;
-  const starving = run.trace.witnesses?.map((agent) => ` ${agent} starves.`);
+  const { witnesses = [] } = run.trace;
+  // The values of quantified names, as in `p = Proc#1`, do not say which agent waits.
+  const starving = witnesses.some((witness) => witness.includes(" = "))
+    ? ` The wait never ends for ${witnesses.join(", ")}.`
+    : witnesses.map((agent) => ` ${agent} starves.`);
   const [first, last] = [start + 1, run.trace.steps.length];
   if (first > last) return <p class="looping">The run stays in its last state forever.{starving}</p>;
   return (

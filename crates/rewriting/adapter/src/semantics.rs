@@ -9,6 +9,7 @@ pub(crate) mod termination;
 pub(crate) mod unfair;
 pub(crate) mod validation;
 pub(crate) mod waits;
+pub(crate) mod witnesses;
 
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -281,9 +282,9 @@ impl<'a> Reference<'a> {
         &self,
         temporal: &Temporal,
         run: &Run<Concrete, Step>,
-        witness: Option<&str>,
+        given: &[String],
     ) -> Result<Truth, Halt> {
-        if let (Temporal::LocalDeadlock(local), None) = (temporal, witness) {
+        if let (Temporal::LocalDeadlock(local), []) = (temporal, given) {
             let last = run.steps.iter().rev().find_map(|step| step.target.as_ref().ok());
             let last = last.unwrap_or(&run.initial.values);
             return Ok(StuckTest::new(self.instance, local).judge(&self.interpreter, last, None)?);
@@ -298,8 +299,10 @@ impl<'a> Reference<'a> {
         };
         let assumption = self.model.subject().assumption(temporal);
         let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
-        for obligation in &obligations {
-            if witness.is_some() && obligation.component.map(|id| self.name(id)).as_deref() != witness {
+        let bound = witnesses::obligations_with(self.instance, temporal, given);
+        for (position, obligation) in obligations.iter().enumerate() {
+            let is_named = obligation.component.is_some_and(|id| given == [self.name(id)]);
+            if !given.is_empty() && !is_named && !bound.contains(&position) {
                 continue;
             }
             match judge(&self.interpreter, &lasso, obligation, &assumption)? {
@@ -675,19 +678,18 @@ impl Semantics for Reference<'_> {
         &mut self,
         property: PropertyId,
         run: &Run<Concrete, Step>,
-        witnesses: &[String],
+        given: &[String],
         _: &Budget,
     ) -> Result<bool, Halt> {
-        match (self.goal(property)?, witnesses) {
-            (Goal::Safety(violation @ Violation::Condition(error)), _) => {
+        match self.goal(property)? {
+            Goal::Safety(violation @ Violation::Condition(error)) => {
                 let last = run.steps.iter().rev().find_map(|step| step.target.as_ref().ok());
                 let last = last.unwrap_or(&run.initial.values);
-                Ok(violates(&self.interpreter, violation, last)? && self.witnesses(error, last)? == witnesses)
+                Ok(violates(&self.interpreter, violation, last)?
+                    && witnesses::describe(given, &self.witnesses(error, last)?))
             }
-            (Goal::Temporal(temporal), [name]) => {
-                Ok(self.judge_temporal(temporal, run, Some(name))? == Truth::Violated)
-            }
-            (Goal::Safety(Violation::Fault) | Goal::Temporal(_), _) => Ok(false),
+            Goal::Temporal(temporal) => Ok(self.judge_temporal(temporal, run, given)? == Truth::Violated),
+            Goal::Safety(Violation::Fault) => Ok(false),
         }
     }
 
@@ -771,7 +773,7 @@ impl Semantics for Reference<'_> {
         let property = &self.model.properties[property.index()];
         let initial = &run.initial.values;
         if let Goal::Temporal(temporal) = goal {
-            let truth = self.judge_temporal(temporal, run, None)?;
+            let truth = self.judge_temporal(temporal, run, &[])?;
             if truth == Truth::Violated {
                 self.incomplete_replay = confirm(self.model, property, self.instance, initial, &run.steps)?;
             }

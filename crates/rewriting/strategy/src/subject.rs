@@ -7,8 +7,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Fairness as Level, Property, PropertyId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation, signature};
-use paramcheck_rewriting_protocol::model::Initial;
-use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
+use paramcheck_rewriting_protocol::model::{BUILT_IN_LEMMA, Initial};
 use paramcheck_rewriting_protocol::model::{Expr, Pinned, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
@@ -95,7 +94,7 @@ impl<'a> Subject<'a> {
         }
 
         // These only compare stored numbers, so they need no ideal form.
-        for lemma in &self.protocol.value_sorts.lemmas {
+        for lemma in &self.protocol.type_lemmas {
             let goal = SafetyGoal::Condition(lemma);
             properties.push(smt::Property {
                 name: BUILT_IN_LEMMA,

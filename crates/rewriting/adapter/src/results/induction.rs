@@ -25,6 +25,7 @@ use paramcheck_text::source::Span;
 use serde_json::{Value, json};
 
 use self::reduction::{declared_name, irrelevant_names, simplified};
+use super::smt::quoted;
 use crate::model::{RewritingModel, instance, sizes, words};
 
 /// The number of reasons for disabled steps that the text lists.
@@ -318,15 +319,38 @@ pub(crate) fn detail(
         Some(Step { target: Err(_), .. }) => "the invariants allow a runtime error".to_owned(),
         Some(_) => format!("a step violates `{}`", claim.name),
     };
-    Some(shown(&instance, claim.name, &problem, &rows, facts, Reachability::Unknown))
+    let reachability = Reachability::unknown(&reporter.interpreter, state)?;
+    Some(shown(&instance, claim.name, &problem, &rows, facts, &reachability))
 }
 
 /// The reachability of a reported state.
-#[derive(Clone, Copy)]
 enum Reachability {
     Reachable,
-    /// It satisfies all invariants.
-    Unknown,
+    /// It satisfies all invariants but those with these names.
+    Unknown {
+        violated: Vec<String>,
+    },
+}
+
+impl Reachability {
+    /// Evaluates the invariants in a state that a prover has found. That may have assumed only some, as it does if one is
+    /// refuted. Returns `None` if the state has a value outside its type, or the budget is exhausted.
+    fn unknown(interpreter: &Interpreter<'_>, state: &State) -> Option<Reachability> {
+        let protocol = interpreter.instance.protocol;
+        for error in &protocol.type_lemmas {
+            if interpreter.holds(error, state).ok()? != Ok(false) {
+                return None;
+            }
+        }
+
+        let mut violated = Vec::new();
+        for property in protocol.properties.iter().filter(|property| !property.error.reads_guards()) {
+            if interpreter.holds(&property.error, state).ok()? != Ok(false) {
+                violated.push(property.name.clone());
+            }
+        }
+        Some(Reachability::Unknown { violated })
+    }
 }
 
 /// Returns the detail for a state that shows a `problem` in the proof of `property`.
@@ -336,7 +360,7 @@ fn shown(
     problem: &str,
     rows: &[Row],
     mut facts: Vec<Fact>,
-    reachability: Reachability,
+    reachability: &Reachability,
 ) -> Detail {
     let system = &instance.protocol.architecture;
     let tree = instance.net.tree();
@@ -348,8 +372,10 @@ fn shown(
     let mut lines = vec![summary.clone()];
     let key = match reachability {
         Reachability::Reachable => "reachable-state",
-        Reachability::Unknown => {
-            lines.push("this state satisfies all invariants, but may be unreachable:".to_owned());
+        Reachability::Unknown { violated } => {
+            let exceptions =
+                if violated.is_empty() { String::new() } else { format!(" except {}", quoted(violated)) };
+            lines.push(format!("this state satisfies all invariants{exceptions}, but may be unreachable:"));
             "counterexample-to-induction"
         }
     };
@@ -362,13 +388,18 @@ fn shown(
         lines.push(format!("and {} more, which --json lists", facts.len() - MAX_LISTED));
     }
 
-    let value = json!({
+    let mut value = json!({
         "property": property,
         "summary": summary,
         "instance": print_term(system, tree),
         "state": rows.iter().map(Row::json).collect_vec(),
         "facts": facts.iter().map(|Fact { label, text }| json!({ "label": label, "text": text })).collect_vec(),
     });
+    if let Reachability::Unknown { violated } = reachability
+        && !violated.is_empty()
+    {
+        value["violated"] = json!(violated);
+    }
     Detail::new(key, lines.join("\n")).with_value(value)
 }
 

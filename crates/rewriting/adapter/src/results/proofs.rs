@@ -303,6 +303,8 @@ fn explain_clauses(model: &RewritingModel, proved: &Proved) -> Vec<String> {
             "// {} {listed}",
             if stated.are_inductive { "inductive as written:" } else { "together with" }
         ));
+    } else if clauses.invariant.is_empty() && !model.protocol.type_lemmas.is_empty() {
+        lines.push("the proof needs no invariant but the declared types".to_owned());
     }
     lines
 }

@@ -24,6 +24,7 @@ use super::local_deadlock::final_suggestions;
 use super::local_deadlock::unfair::rescue;
 use crate::model::{RewritingModel, words};
 use crate::semantics::Reference;
+use crate::semantics::witnesses::{violated_bindings, with_bindings};
 
 /// Converts a counterexample to the result for `property`. If the budget is exhausted, only remarks are lost.
 pub(crate) fn refuted(
@@ -35,6 +36,16 @@ pub(crate) fn refuted(
     budget: &Budget,
 ) -> Result<Refuted, Bug> {
     let interpreter = Interpreter::new(instance, &budget.for_evidence());
+    let mut bindings = None;
+    if let Some(response) = with_bindings(instance, temporal) {
+        let assumption = model.subject().assumption(temporal);
+        let own = Interpreter::new(instance, &budget.for_evidence());
+        bindings = violated_bindings(&own, response, &assumption, &refutation);
+
+        // The first of several names need not be the component that waits.
+        refutation.component = None;
+    }
+
     let mut remarks = Vec::from_iter(starvation(instance, temporal, &refutation));
     if let Temporal::LocalDeadlock(local) = temporal {
         remarks.extend(continue_run(&interpreter, local, &mut refutation));
@@ -72,7 +83,8 @@ pub(crate) fn refuted(
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
     // The trace of a local deadlock lists all stuck components instead.
     let witness = if matches!(temporal, Temporal::LocalDeadlock(_)) { None } else { component };
-    let witnesses = Vec::from_iter(witness.map(|component| reference.name(component)));
+    let witnesses =
+        bindings.unwrap_or_else(|| Vec::from_iter(witness.map(|component| reference.name(component))));
     let mut scope = reference.scope(property, &lasso.run.initial);
     let details = reference.confirm(property, &lasso.run)?;
     let first = lasso.run.initial.clone();
@@ -199,6 +211,9 @@ fn starvation(instance: &Instance<'_>, temporal: &Temporal, refutation: &Refutat
         }
         _ if temporal.is_possibility() => {
             return Some("no run reaches the goal from the last state".to_owned());
+        }
+        _ if with_bindings(instance, temporal).is_some() => {
+            return Some("for these values, the wait never ends".to_owned());
         }
         _ => return Some(format!("{} starves", name?)),
     };

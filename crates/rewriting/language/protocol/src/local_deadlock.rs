@@ -249,7 +249,7 @@ type Valuation = Vec<(VariableId, i64)>;
 
 impl Watched {
     fn new(protocol: &Protocol, ty: TypeId, variables: Vec<VariableId>) -> Watched {
-        let component = Local { id: LocalId::new(0), name: "x".to_owned(), ty: Domain::Component(ty).into() };
+        let component = Local::new(LocalId::new(0), "x".to_owned(), Domain::Component(ty).into());
         let is_resource = !is_active(protocol, ty);
         let mut watched = Watched {
             ty,

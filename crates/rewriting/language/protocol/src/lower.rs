@@ -15,6 +15,7 @@ pub(crate) mod declarations;
 mod encoding;
 pub mod slice;
 pub mod steps;
+mod type_lemmas;
 pub(crate) mod values;
 
 use std::collections::BTreeMap;
@@ -184,6 +185,7 @@ fn passes(
     let warnings = lint::declarations(&model, &protocol);
     each::divide(&mut protocol);
     or_report(encoding::protocol(&mut protocol), report)?;
+    protocol.type_lemmas = type_lemmas::all(&protocol);
     report.extend(about_rules);
     report.extend(warnings);
     Ok(protocol)

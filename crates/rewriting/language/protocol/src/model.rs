@@ -60,6 +60,9 @@ pub const FLAG: &str = "?";
 /// The runtime error of an optional value that is used while it is absent.
 pub(crate) const ABSENT: &str = "the value is none";
 
+/// The name of each of the [lemmas about types](Protocol::type_lemmas). No property can have it.
+pub const BUILT_IN_LEMMA: &str = "every value has its declared type";
+
 /// A rewriting system with variables.
 #[derive(Clone, Debug)]
 pub struct Protocol {
@@ -96,6 +99,9 @@ pub struct Protocol {
     pub parameters: Parameters,
     /// The declared safety properties, in source order.
     pub properties: Vec<Safety>,
+    /// The error conditions that a reference in a sequence or in a variant is `none`, although its declared type forbids
+    /// that. Provers may prove and use them as lemmas.
+    pub type_lemmas: Vec<Expr>,
     /// The liveness properties whose sides are conditions. The others are those of the architecture.
     pub responses: Vec<Response>,
     /// The hints, by the name of their property.

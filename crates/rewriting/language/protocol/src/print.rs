@@ -310,7 +310,7 @@ impl Protocol {
     }
 
     /// Returns the flags of the optional values that contain `variable`, from the outermost.
-    fn enclosing_flags(&self, variable: VariableId) -> Vec<VariableId> {
+    pub(crate) fn enclosing_flags(&self, variable: VariableId) -> Vec<VariableId> {
         let Some(outermost) = self.enclosing_flag(variable) else { return Vec::new() };
         let path = format!("{}.", self.variables[variable].name);
 

@@ -444,17 +444,24 @@ impl Instance<'_> {
         }
     }
 
-    /// Returns the obligations of a response: one for each choice of values for its quantified names.
+    /// Returns the choices of values for the quantified names of a response.
     ///
     /// # Errors
     /// There are too many choices.
-    pub fn responses(&self, response: &Response) -> Result<Vec<Obligation>, NotBuilt> {
+    pub fn choices_of(&self, response: &Response) -> Result<Vec<Vec<i64>>, NotBuilt> {
         let values = response.locals.iter().map(|local| self.values(&local.ty));
         let choices = values.multi_cartesian_product().take(MAX_RESPONSES + 1).collect_vec();
         if choices.len() > MAX_RESPONSES {
             return Err(NotBuilt::TooLarge("values for the quantified names of the property"));
         }
+        Ok(choices)
+    }
 
+    /// Returns the obligations of a response: one for each of its [choices](Instance::choices_of), in their order.
+    ///
+    /// # Errors
+    /// There are too many choices.
+    pub fn responses(&self, response: &Response) -> Result<Vec<Obligation>, NotBuilt> {
         let obligation = |values: Vec<i64>| {
             let bound = |body| with_values(&response.locals, &values, body);
             let atom = |condition| Formula::Atom(Atom::Condition(bound(condition)));
@@ -475,7 +482,7 @@ impl Instance<'_> {
                 },
             }
         };
-        Ok(choices.into_iter().map(obligation).collect())
+        Ok(self.choices_of(response)?.into_iter().map(obligation).collect())
     }
 
     /// Returns the obligations of `local_deadlock`: one for each component and each [`Watched`](crate::local_deadlock::Watched) of its type. It omits the types that

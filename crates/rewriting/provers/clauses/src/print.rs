@@ -134,8 +134,9 @@ impl<'a> Printer<'a> {
             Provenance::Clause(cube) => Some(cube),
             Provenance::Property(_) | Provenance::LeastMember(_) | Provenance::NoMember => None,
         });
-        let (clauses, mut shapes): (Vec<_>, Vec<_>) =
+        let (mut clauses, mut shapes): (Vec<_>, Vec<_>) =
             proof.clauses.iter().chain(inferred).partition(|cube| self.has_variable(cube));
+        clauses.retain(|cube| !self.lacks_reference(cube));
         let mut lines = Printer { theory: &self.decoded_theory(), ..*self }.clauses(&clauses, numbers);
 
         // The shapes with values are facts of arithmetic.
@@ -408,6 +409,9 @@ impl<'a> Printer<'a> {
                     return (!values.is_complement).then(|| Text::new("false".to_owned(), "true".to_owned()));
                 }
             },
+            _ if self.tests_field_for_none(atom, values) => {
+                self.has_field(atom, names).negated_if(!values.is_complement)
+            }
             _ if let Some(text) = self.end_of_numbers(atom, values, names) => text,
             (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
                 let is_optional = is_optional && !self.is_present_field(atom, names);
@@ -549,6 +553,12 @@ impl<'a> Printer<'a> {
                 conjuncts.iter_mut().for_each(|text| text.is_premise = true);
                 conjuncts.push(Text { is_premise: false, ..printer.comparison(last, &names) });
             }
+
+            // The declared types decide some literals, such as whether a field of a known variant is `none`.
+            if conjuncts.iter().any(|text| text.holds == "false") {
+                continue;
+            }
+            conjuncts.retain(|text| text.holds != "true");
 
             let (mut premises, mut rest): (Vec<_>, Vec<_>) =
                 conjuncts.into_iter().partition(|text| text.is_premise);

@@ -113,11 +113,7 @@ pub fn guess(
 impl<'a> Table<'a> {
     fn new(protocol: &'a Protocol, counter: VariableId, ty: TypeId, excluded: &BTreeSet<VariableId>) -> Self {
         let mut names = protocol.operand_names(counter);
-        names.push(Local {
-            id: LocalId::new(names.len()),
-            name: "j".to_owned(),
-            ty: Domain::Component(ty).into(),
-        });
+        names.push(Local::new(LocalId::new(names.len()), "j".to_owned(), Domain::Component(ty).into()));
         for Local { name, .. } in &mut names {
             while protocol.declares(name) {
                 name.push('\'');

@@ -111,10 +111,8 @@ impl Edges {
 
     /// Returns the condition that on some edge, the sum of 1 and the `terms` with these `factors` is not 0.
     fn error(self, protocol: &Protocol, terms: &[Term], factors: &[i64]) -> Expr {
-        let names = [(0, "x"), (1, "y")].map(|(end, name)| Local {
-            id: LocalId::new(end),
-            name: name.to_owned(),
-            ty: Domain::Component(self.types[end]).into(),
+        let names = [(0, "x"), (1, "y")].map(|(end, name)| {
+            Local::new(LocalId::new(end), name.to_owned(), Domain::Component(self.types[end]).into())
         });
 
         let mut summands = Vec::new();

@@ -59,7 +59,7 @@ fn finite_values(ty: &Type) -> Vec<Expr> {
 
 /// Adds a name of a type, and returns its value.
 pub(crate) fn add_name(names: &mut Vec<Local>, ty: Type) -> Expr {
-    names.push(Local { id: LocalId::new(names.len()), name: String::new(), ty });
+    names.push(Local::new(LocalId::new(names.len()), String::new(), ty));
     value(&names[names.len() - 1])
 }
 

@@ -8,8 +8,7 @@ use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_clauses as clauses;
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal;
-use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+use paramcheck_rewriting_protocol::model::{BUILT_IN_LEMMA, Expr, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
@@ -71,12 +70,8 @@ impl<'s> TheoryView<'s> {
         }
 
         translation.enter("a built-in lemma".to_owned());
-        for source in protocol
-            .value_sorts
-            .lemmas
-            .iter()
-            .chain(protocol.history_lemmas())
-            .map(goal::SafetyGoal::Condition)
+        for source in
+            protocol.type_lemmas.iter().chain(protocol.history_lemmas()).map(goal::SafetyGoal::Condition)
         {
             let goal = translation.goal(source)?;
             let property = clauses::Property { source, goal, is_wanted: false, is_obligation: false };
@@ -158,7 +153,7 @@ pub(crate) fn lemmas<'a>(
     translation: &mut Translation<'_>,
 ) -> Vec<Claim<'a>> {
     let mut claims = Vec::new();
-    let built_in = protocol.value_sorts.lemmas.iter().chain(protocol.history_lemmas());
+    let built_in = protocol.type_lemmas.iter().chain(protocol.history_lemmas());
     let declared = protocol
         .properties
         .iter()

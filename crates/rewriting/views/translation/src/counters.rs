@@ -332,6 +332,7 @@ fn reduced(
         value_sorts,
         counters,
         properties,
+        type_lemmas,
         responses,
         histories,
         hinted_sets,
@@ -370,7 +371,7 @@ fn reduced(
     for (id, body) in &mut value_sorts.uncut {
         counts.body(original, &original.actions[*id].parameters, body)?;
     }
-    let errors = properties.iter_mut().map(|property| &mut property.error).chain(&mut value_sorts.lemmas);
+    let errors = properties.iter_mut().map(|property| &mut property.error).chain(type_lemmas);
     let at_bounds =
         [&mut value_sorts.cut, &mut value_sorts.enabled, &mut value_sorts.open].into_iter().flatten();
     for condition in errors.chain(termination).chain(at_bounds) {

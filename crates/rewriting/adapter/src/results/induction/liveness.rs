@@ -87,13 +87,17 @@ fn detail(
         facts.push(Fact { label: "step", text: instance.step_name(state, step) });
         facts.push(Fact { label: "changes", text: rows.iter().flat_map(Row::changes).join(", ") });
     }
+    let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
     if let Role::Blocks(helpful) = role {
-        let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
         facts.extend(reporter.disabled(helpful).ok()?);
     }
 
-    let reachability = if *is_reachable { Reachability::Reachable } else { Reachability::Unknown };
-    Some(shown(&instance, property, &explain::gap::role(monitor, role), &rows, facts, reachability))
+    let reachability = if *is_reachable {
+        Reachability::Reachable
+    } else {
+        Reachability::unknown(&reporter.interpreter, state)?
+    };
+    Some(shown(&instance, property, &explain::gap::role(monitor, role), &rows, facts, &reachability))
 }
 
 impl Reporter<'_> {

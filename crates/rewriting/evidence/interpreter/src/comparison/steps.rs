@@ -153,7 +153,7 @@ impl<'a> Pair<'a> {
 
         let mut arguments = Vec::new();
         let mut absent = None;
-        for (Local { id, name, ty }, &value) in protocol.actions[action].parameters.iter().zip(values) {
+        for (Local { id, name, ty, .. }, &value) in protocol.actions[action].parameters.iter().zip(values) {
             let variant = variants.iter().find(|(first, _)| *first == id.index());
             arguments.extend(variant.map(|(_, name)| Value::Symbol(name)));
 

@@ -360,8 +360,7 @@ impl<'a> Rewriter<'a> {
 
     /// Returns one new name for each type that has a state among `places`.
     pub fn owners(&mut self, places: &Places) -> Vec<Local> {
-        let owner =
-            |ty| Local { id: LocalId::new(0), name: "x".to_owned(), ty: Domain::Component(ty).into() };
+        let owner = |ty| Local::new(LocalId::new(0), "x".to_owned(), Domain::Component(ty).into());
         places.iter().map(|(ty, _)| *ty).unique().map(|ty| self.name(&owner(ty))).collect()
     }
 

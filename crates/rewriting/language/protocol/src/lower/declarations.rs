@@ -59,6 +59,7 @@ pub(crate) fn declare(
         initial: Vec::new(),
         properties: Vec::new(),
         fairness: Default::default(),
+        type_lemmas: Vec::new(),
         responses: Vec::new(),
         hints: Default::default(),
         hinted_sets: Vec::new(),

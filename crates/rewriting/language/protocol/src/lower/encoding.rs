@@ -17,7 +17,7 @@ pub(super) mod confinement;
 mod facts;
 mod faults;
 mod integers;
-mod numbers;
+pub(super) mod numbers;
 mod numerals;
 mod steps;
 mod unobserved;
@@ -50,7 +50,6 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
 
     // The steps come first, because `deadlock` depends on them.
     steps::encode(protocol, &[])?;
-    protocol.value_sorts.lemmas = empty_cells(protocol);
 
     protocol.value_sorts.ideal_initial = protocol.initial.clone();
     let context = protocol.clone();
@@ -112,32 +111,6 @@ pub(super) fn response(protocol: &Protocol, response: &mut Response) -> Lowering
     Ok(())
 }
 
-/// Returns the conditions that a used cell is `none`, for the fields of elements that are not declared optional.
-fn empty_cells(protocol: &Protocol) -> Vec<Expr> {
-    let mut errors = Vec::new();
-    for (&length, elements) in &protocol.names.notation.sequences {
-        for (&cell, declared) in elements.cells.iter().zip_eq(elements.ty.scalars()) {
-            let variable = &protocol.variables[cell];
-            if variable.ty == *declared || protocol.enclosing_value(cell).is_some() {
-                continue;
-            }
-
-            let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
-            let mut names = Vec::new();
-            for ty in owner.iter().chain(&variable.indices) {
-                names.push(Local { id: LocalId::new(names.len()), name: "index".to_owned(), ty: ty.clone() });
-            }
-
-            let mut operands = build::values(&names);
-            let is_none = build::equal(build::read(protocol, cell, operands.clone()), build::none());
-            let position = operands.remove(names.len() - 1);
-            let is_used = numbers::precedes(position, build::read(protocol, length, operands));
-            errors.push(build::exists(&names, build::all([is_used, is_none])));
-        }
-    }
-    errors
-}
-
 /// The state of encoding one item.
 struct Encoder<'a> {
     protocol: &'a Protocol,
@@ -176,7 +149,7 @@ impl<'a> Encoder<'a> {
 
     fn fresh(&mut self, ty: Type) -> Local {
         self.locals += 1;
-        Local { id: LocalId::new(self.locals - 1), name: "number".to_owned(), ty }
+        Local::new(LocalId::new(self.locals - 1), "number".to_owned(), ty)
     }
 
     /// Accounts for a copy of `expression`.

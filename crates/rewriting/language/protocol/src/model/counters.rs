@@ -50,7 +50,7 @@ impl Protocol {
         let mut names = Vec::new();
         for (position, ty) in owner.iter().chain(&variable.indices).enumerate() {
             let name = if position == 0 { "x".to_owned() } else { format!("x{}", position + 1) };
-            names.push(Local { id: LocalId::new(position), name, ty: ty.clone() });
+            names.push(Local::new(LocalId::new(position), name, ty.clone()));
         }
         names
     }

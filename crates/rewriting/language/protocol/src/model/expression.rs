@@ -7,6 +7,8 @@
 
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
+use std::sync::Arc;
+
 use indexmap::IndexMap;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
@@ -16,6 +18,7 @@ use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::live::Places;
 use paramcheck_text::source::Span;
 
+use super::notation::Whole;
 use super::{Arithmetic, LinkId, LocalId, Quantifier, Type, VariableId};
 
 /// An expression with its type.
@@ -282,6 +285,15 @@ pub struct Local {
     pub name: String,
     /// The type.
     pub ty: Type,
+    /// The written name, if that has several parts or a variant, and this is its first part. The others are bound next.
+    pub whole: Option<Arc<Whole>>,
+}
+
+impl Local {
+    /// Creates a name that stands for itself.
+    pub fn new(id: LocalId, name: String, ty: Type) -> Local {
+        Local { id, name, ty, whole: None }
+    }
 }
 
 /// A statement of a block.

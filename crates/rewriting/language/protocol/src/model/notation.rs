@@ -6,13 +6,14 @@
 //! [Variants](super::variants) have their own module.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::TypeId;
 use rustc_hash::FxHashMap;
 
 use super::variants::{Flat, VariantSet, VariantType};
-use super::{ActionId, Domain, FLAG, NONE, Protocol, Type, VariableId};
+use super::{ActionId, Domain, FLAG, Local, NONE, Protocol, Type, VariableId};
 
 /// A type before records and sets are lowered.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +39,13 @@ pub(crate) struct Parameter {
     pub(crate) name: String,
     pub(crate) declared: DataType,
     /// Its type in this case of the action.
+    pub(crate) flat: Flat,
+}
+
+/// A written name for a record or a variant, which is lowered to one [`Local`] for each leaf.
+#[derive(Debug)]
+pub struct Whole {
+    pub(crate) name: String,
     pub(crate) flat: Flat,
 }
 
@@ -79,6 +87,15 @@ pub(crate) struct Part {
     pub(crate) path: String,
     /// The type of the members, if the part is a set.
     pub(crate) member: Option<Flat>,
+}
+
+/// Records that `locals` are the leaves of the written `name`, if each leaf has one.
+pub(crate) fn note_whole(locals: &mut [Local], name: &str, flat: Flat) {
+    if locals.len() == flat.ty.leaves().len()
+        && let Some(first) = locals.first_mut()
+    {
+        first.whole = Some(Arc::new(Whole { name: name.to_owned(), flat }));
+    }
 }
 
 /// Looks up a field of a record.

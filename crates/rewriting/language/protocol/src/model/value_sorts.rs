@@ -20,9 +20,6 @@ pub const NAT: &str = "nat";
 /// The name of the built-in type of integers.
 pub(crate) const INT: &str = "int";
 
-/// The name of each of the [lemmas](ValueSorts::lemmas). No property can have it.
-pub const BUILT_IN_LEMMA: &str = "no element of a sequence is none";
-
 /// The greatest stored offset that is encoded as a chain of successors.
 pub const MAX_TESTED: i64 = 12;
 
@@ -51,8 +48,6 @@ pub struct ValueSorts {
     /// Whether the model may have initial states, or values of a `param`, that an instance lacks although it has an
     /// initial state. A computed initial value that reads no free parameter is in all initial states or in none.
     pub has_free_start: bool,
-    /// The error conditions that a used cell of a sequence is `none`. Provers may prove and use them as lemmas.
-    pub lemmas: Vec<Expr>,
     /// The [bodies](Protocol::bodies) before their encoding, with each `let` expanded. A translation that changes what
     /// they read removes them.
     pub ideal: Option<Arc<[Body]>>,

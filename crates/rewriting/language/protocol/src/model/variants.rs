@@ -170,6 +170,11 @@ impl Protocol {
         (having.len() < ty.variants().count()).then_some(having)
     }
 
+    /// Whether the variant with this `name` has the field that `variable` stores.
+    pub fn variant_has(&self, name: &str, variable: VariableId) -> bool {
+        self.variants_with(variable).is_none_or(|having| having.iter().any(|variant| variant.name == name))
+    }
+
     /// Returns the set of variants of which `variable` is a part.
     pub(crate) fn variant_set(&self, variable: VariableId) -> Option<&VariantSet> {
         self.names.notation.variant_sets.iter().find(|set| set.parts.contains(&variable))

@@ -523,19 +523,20 @@ impl<'a> Evaluator<'a> {
 
             ExprKind::Quantified(quantifier, local, _) if truth == (*quantifier == Quantifier::Exists) => {
                 // A record has one quantifier for each field.
-                let (root, _) = split_path(&local.name);
-                let mut fields = Vec::new();
+                let count = local.whole.as_ref().map_or(1, |whole| whole.flat.ty.leaves().len());
+                let mut names = Vec::new();
+                let mut values = Vec::new();
                 let mut rest = condition;
-                while let ExprKind::Quantified(inner, local, body) = &rest.kind
-                    && let (inner_root, path) = split_path(&local.name)
-                    && (fields.is_empty()
-                        || inner == quantifier && inner_root == root && is_new_field(&fields, path))
+                while let ExprKind::Quantified(inner, name, body) = &rest.kind
+                    && inner == quantifier
+                    && names.len() < count
                 {
-                    let Some(value) = self.choose(local, body, truth)? else { return Ok(()) };
-                    fields.push((path, instance.value_name(&local.ty, value)));
+                    let Some(value) = self.choose(name, body, truth)? else { return Ok(()) };
+                    names.push(name.clone());
+                    values.push(value);
                     rest = body;
                 }
-                found.push(format!("{root} = {}", record_text(&fields)));
+                found.extend(instance.bindings(&names, &values));
                 self.witnesses(rest, truth, found)?;
             }
 
@@ -568,30 +569,6 @@ impl<'a> Evaluator<'a> {
         }
         Ok(())
     }
-}
-
-/// Splits `a.b.c` into `a` and `b.c`.
-fn split_path(path: &str) -> (&str, &str) {
-    path.split_once('.').unwrap_or((path, ""))
-}
-
-/// Whether `path` can belong to the same record as the paths of `fields`.
-fn is_new_field(fields: &[(&str, String)], path: &str) -> bool {
-    !path.is_empty() && fields.iter().all(|(other, _)| !other.is_empty() && *other != path)
-}
-
-/// Formats a value, given the path and the text of each of its leaves.
-fn record_text(leaves: &[(&str, String)]) -> String {
-    if let [("", text), ..] = leaves {
-        return text.clone();
-    }
-
-    let mut fields = Vec::new();
-    for field in leaves.chunk_by(|(left, _), (right, _)| split_path(left).0 == split_path(right).0) {
-        let inner = field.iter().map(|(path, text)| (split_path(path).1, text.clone())).collect_vec();
-        fields.push(format!("{}: {}", split_path(field[0].0).0, record_text(&inner)));
-    }
-    format!("{{{}}}", fields.join(", "))
 }
 
 pub(super) fn compare(comparison: Comparison, left: i64, right: i64) -> bool {

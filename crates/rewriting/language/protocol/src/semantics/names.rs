@@ -5,7 +5,7 @@ use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
 
 use super::{Origin, Step, UNIT};
 use crate::instance::{Instance, Participant, SlotId, State, component};
-use crate::model::{Domain, NONE, SortId, Type};
+use crate::model::{Domain, Local, NONE, SortId, Type};
 use crate::numbers::Number;
 use crate::print::subscript;
 
@@ -13,6 +13,22 @@ use crate::print::subscript;
 const MAX_NUMBER: f64 = (1 << 20) as f64;
 
 impl Instance<'_> {
+    /// Formats the `values` of quantified `names` as the user has written these, as in `m = grant {to: Node#1}`.
+    pub fn bindings(&self, names: &[Local], values: &[i64]) -> Vec<String> {
+        let mut leaves = names.iter().zip(values).map(|(name, value)| self.value_name(&name.ty, *value));
+        let mut bindings = Vec::new();
+        while leaves.len() > 0 {
+            let first = &names[names.len() - leaves.len()];
+            match &first.whole {
+                Some(whole) if whole.flat.ty.leaves().len() <= leaves.len() => {
+                    bindings.push(format!("{} = {}", whole.name, whole.flat.text(&mut leaves)));
+                }
+                _ => bindings.extend(leaves.next().map(|value| format!("{} = {value}", first.name))),
+            }
+        }
+        bindings
+    }
+
     /// Formats a value, as in `true`, `3`, `idle`, `Cache#2` or `Data#1`. An ordered value that was chosen between
     /// two others has a fraction, as in `Id#1.5`.
     pub fn value_name(&self, ty: &Type, value: i64) -> String {

@@ -62,11 +62,15 @@ impl Printer<'_> {
 
     /// Whether a field is `none` only beyond the bound, or beyond the end of a sequence.
     fn has_filler(&self, field: FieldId) -> bool {
-        let mut lemmas = self.translation.protocol.value_sorts.lemmas.iter();
-        matches!(self.arithmetic(field), Some(Arithmetic::Successor | Arithmetic::Constant(1..)))
-            || self.length_of(field).is_some()
-                && lemmas
-                    .any(|lemma| lemma.mentions(|read| read == self.translation.sources[&field].variable))
+        if self.length_of(field).is_none() {
+            return matches!(self.arithmetic(field), Some(Arithmetic::Successor | Arithmetic::Constant(1..)));
+        }
+
+        // A field of a variant is also `none` in a used cell that has another variant.
+        let protocol = self.translation.protocol;
+        let cell = self.translation.sources[&field].variable;
+        protocol.enclosing_value(cell).is_none()
+            && protocol.type_lemmas.iter().any(|lemma| lemma.mentions(|read| read == cell))
     }
 
     /// Whether a literal only says whether a cell is used, or whether a number has a successor.

@@ -5,7 +5,7 @@ use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::formula::{Atom, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::theory::Range;
 
-use super::{Printer, selected};
+use super::{Printer, Text, selected};
 
 /// A cube as the conjunction of some tests for `none` or for a variant, and of its other literals.
 pub(super) struct Presence {
@@ -61,6 +61,60 @@ impl Printer<'_> {
             return None;
         }
         Some(self.stored(atom, names).is_among(&selected(all, values.bits()), known))
+    }
+
+    /// Whether `cube` says that a variant lacks one of its references. The declared types exclude that, so its clause says
+    /// nothing about the model.
+    pub(super) fn lacks_reference(&self, cube: &Cube) -> bool {
+        let protocol = self.translation.protocol;
+        let sources = &self.translation.sources;
+        for (atom, values) in &cube.literals {
+            if !self.tests_field_for_none(atom, values) || values.is_complement {
+                continue;
+            }
+
+            let field = &sources[&atom.field];
+            let is_tag = |other: &Atom| {
+                sources.get(&other.field).is_some_and(|source| {
+                    Some(source.variable) == protocol.enclosing_tag(field.variable)
+                        && source.indices == field.indices
+                })
+            };
+            for (tag, variants) in &cube.literals {
+                if is_tag(tag)
+                    && tag.arguments == atom.arguments
+                    && let Range::Finite(all) = &self.theory.fields[tag.field].range
+                    && selected(all, variants.bits())
+                        .iter()
+                        .all(|name| protocol.variant_has(name, field.variable))
+                {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Whether a literal only says whether a reference in a variant is `none`.
+    pub(super) fn tests_field_for_none(&self, atom: &Atom, values: &Values) -> bool {
+        let Some(source) = self.translation.sources.get(&atom.field) else { return false };
+        self.translation.protocol.enclosing_tag(source.variable).is_some()
+            && matches!(self.theory.fields[atom.field].range, Range::Reference { is_optional: true, .. })
+            && self.translation.protocol.variables[source.variable].ty.is_optional
+            && values.mask == NONE
+            && values.names.is_empty()
+    }
+
+    /// Writes the claim that such a reference is not `none`, as the test that the variant has this field.
+    pub(super) fn has_field(&self, atom: &Atom, names: &[String]) -> Text {
+        let mut tests = self.stored(atom, names).tests;
+        tests.retain(|test| !self.present.contains(test));
+        if tests.is_empty() {
+            return Text::new("true".to_owned(), "false".to_owned());
+        }
+        let holds = tests.join(" & ");
+        let fails = format!("!({holds})");
+        Text::new(holds, fails)
     }
 
     /// Whether a reference is a required field of a record that is known to be present.

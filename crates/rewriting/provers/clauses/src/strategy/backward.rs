@@ -9,6 +9,7 @@ use itertools::Itertools;
 use log::info;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_rules::error::structure::Relation;
 
 use crate::cube::Cube;
@@ -24,7 +25,7 @@ use crate::tuning::variants::{
     DEADLOCK_CANDIDATES, DEADLOCK_WORK, EARLY_DEADLOCK_WORK, EARLY_NARROW_WORK, MAX_ABSTRACT_SAMPLES,
     NARROW_PARTS, SHORT_WORK, VARIANT_CANDIDATES, VARIANTS_WORK,
 };
-use crate::{Depth, Obstacle, witnesses};
+use crate::{Depth, Obstacle, Property, witnesses};
 
 /// An item of the agenda.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -483,8 +484,18 @@ fn open(search: &Search<'_>, endings: &[Option<Ending>], is_deadlock: bool) -> V
             && property.goal.is_deadlock == is_deadlock
             && (property.is_wanted || property.is_invariant())
             && !search.theory.has_threshold(&property.goal.condition)
+            && !is_variant_lemma(search, property)
     })
     .collect()
+}
+
+/// Whether a property is the built-in lemma about a field of a variant. That is inductive as written, and the search finds
+/// a simpler clause if it needs one. In a sequence, its pre-images would only exhaust the joint attempt.
+fn is_variant_lemma(search: &Search<'_>, property: &Property<'_>) -> bool {
+    let protocol = search.samples.translation.protocol;
+    let SafetyGoal::Condition(error) = property.source else { return false };
+    protocol.type_lemmas.iter().any(|lemma| std::ptr::eq(lemma, error))
+        && error.mentions(|variable| protocol.enclosing_tag(variable).is_some())
 }
 
 /// Returns the width at which the clauses for the properties at these positions count as growing without end.

@@ -63,7 +63,7 @@ impl Binder {
 
     /// Adds a name, and returns its value.
     fn bind(&mut self, ty: Type) -> Expr {
-        let local = Local { id: LocalId::new(self.names.len()), name: String::new(), ty };
+        let local = Local::new(LocalId::new(self.names.len()), String::new(), ty);
         self.names.push(local.clone());
         build::value(&local)
     }
@@ -232,7 +232,7 @@ impl<'a> Vocabulary<'a> {
         for &cell in cells.iter().filter(|cell| protocol.enclosing_value(**cell).is_none()) {
             let mut field = build::read(protocol, cell, [address, std::slice::from_ref(&position)].concat());
             field.ty.is_optional &=
-                !protocol.value_sorts.lemmas.iter().any(|lemma| lemma.mentions(|read| read == cell));
+                !protocol.type_lemmas.iter().any(|lemma| lemma.mentions(|read| read == cell));
             inner.operands.push(field);
         }
         Binder {

@@ -61,7 +61,7 @@ impl<'a> Deadline<'a> {
     pub(super) fn test(&self, protocol: &Protocol) -> Option<Template> {
         let mut names = Vec::new();
         for (id, usage) in self.inequality.free_names() {
-            names.push(Local { id, name: String::new(), ty: usage.ty.clone() });
+            names.push(Local::new(id, String::new(), usage.ty.clone()));
         }
 
         let is_narrow = names.len() < MAX_ARITY && names.iter().all(|name| protocol.is_actor(&name.ty));
@@ -74,7 +74,7 @@ impl<'a> Deadline<'a> {
 
         let mut unused = (0..).map(LocalId::new).filter(|id| !self.inequality.uses(slice::from_ref(id)));
         let id = unused.next().expect("an expression has finitely many names");
-        let member = Local { id, name: String::new(), ty: self.clock.ty.domain.clone().into() };
+        let member = Local::new(id, String::new(), self.clock.ty.domain.clone().into());
         let is_ahead = compare(self.clock.clone(), Comparison::AtMost, value(&member));
         replace(&mut test, self.clock, &value(&member));
         names.push(member);

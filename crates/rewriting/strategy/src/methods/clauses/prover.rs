@@ -26,7 +26,7 @@ use paramcheck_rewriting_logic::links::Abstraction;
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Provenance, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Range, Theory};
-use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
+use paramcheck_rewriting_protocol::model::BUILT_IN_LEMMA;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_translation::theory::Translation;
 use rustc_hash::FxHashMap;

@@ -7,8 +7,13 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
 use paramcheck_rewriting_lemmas::places::place_invariants;
-use paramcheck_rewriting_protocol::model::value_sorts::BUILT_IN_LEMMA;
-use paramcheck_rewriting_smt::{Export, Gap, Moment, NoExport, Outcome, Property, SolverFailure};
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::model::BUILT_IN_LEMMA;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_smt::{
+    Counterexample, Export, Gap, Moment, NoExport, Outcome, Property, SolverFailure,
+};
+use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::program::Z3;
 use crate::task::{Ending, Obstacle, Proof, SmtGap, Task};
@@ -80,6 +85,38 @@ impl<'w, 's> Worker<'w, 's> {
     fn record(&self, name: &str, result: Result<Proof, SmtGap>) {
         let id = self.problem.subject.find(name).expect("no built-in lemma is wanted");
         self.problem.solved.borrow_mut().results.insert(id, result);
+    }
+
+    /// Records the gap of a wanted property. If an open invariant would exclude its counterexample, then the gap of that
+    /// invariant is the one to close, and takes its place.
+    fn record_gap(&self, name: &str, gap: SmtGap) {
+        let earlier = match &gap {
+            SmtGap::Open(_, open) if open.moment != Moment::Start => {
+                open.counterexample.as_ref().and_then(|found| self.gap_of_excluding(found))
+            }
+            _ => None,
+        };
+        self.record(name, Err(earlier.unwrap_or(gap)));
+    }
+
+    /// Returns the gap of an open invariant that is false in the state of a counterexample, if there is one.
+    fn gap_of_excluding(&self, found: &Counterexample) -> Option<SmtGap> {
+        let subject = self.problem.subject;
+        let budget = &self.budget.for_evidence();
+        let net = unfold(&subject.protocol.architecture, &found.tree);
+        let instance = subject.instance(&net, budget).ok()?;
+        let interpreter = Interpreter::new(&instance, budget);
+
+        for property in self.candidates().iter().filter(|it| it.is_invariant() && !it.is_proved) {
+            if let SafetyGoal::Condition(error) = property.goal
+                && let Some(id) = subject.find(property.name)
+                && let Some(Err(gap @ SmtGap::Open(..))) = self.problem.solved.borrow().results.get(&id)
+                && interpreter.holds(error, &found.state).ok()? != Ok(false)
+            {
+                return Some(gap.clone());
+            }
+        }
+        None
     }
 
     /// Returns the request for the open properties of a class. It has all invariants, whether or not they are selected.
@@ -156,7 +193,7 @@ impl<'w, 's> Worker<'w, 's> {
             if let SmtGap::Open(failing, open) = &gap {
                 self.note_steps(failing, open);
             }
-            self.record(name, Err(gap));
+            self.record_gap(name, gap);
         }
         Ok(())
     }
@@ -192,8 +229,7 @@ impl<'w, 's> Worker<'w, 's> {
         // Such a counterexample satisfies the inferred lemmas too, so it says more than the first one.
         for property in stated.extract_if(.., |property| inference.hopeless.contains_key(property.name)) {
             let Hopeless { name, gap } = inference.hopeless[property.name].clone();
-            let gap = SmtGap::Open(name, gap.into());
-            self.record(property.name, Err(gap));
+            self.record_gap(property.name, SmtGap::Open(name, gap.into()));
         }
 
         // The gaps of this proof are not recorded, since they may be about lemmas that the user has never seen.

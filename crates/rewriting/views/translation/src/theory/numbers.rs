@@ -140,11 +140,8 @@ impl Translation<'_> {
         for (numeral, &variable) in &self.protocol.value_sorts.numerals {
             let read = build::read(self.protocol, variable, Vec::new());
             let value = build::constant(numeral.value, &Type::range(numeral.value, numeral.value));
-            let local = Local {
-                id: LocalId::new(0),
-                name: "number".to_owned(),
-                ty: Domain::Component(numeral.ty).into(),
-            };
+            let local =
+                Local::new(LocalId::new(0), "number".to_owned(), Domain::Component(numeral.ty).into());
             let is_less = build::condition(ExprKind::Related(
                 Relation::Tree(TreeRelation::Left),
                 vec![build::value(&local), read.clone()],

@@ -17,7 +17,7 @@ use crate::model::{Arithmetic, Expr, ExprKind, Place, Relation, Type, VariableId
 pub(super) const MAX_CHAIN: i64 = 4;
 
 /// Returns the condition `low < high` on encoded numbers. It is false if either is `none`.
-pub(super) fn precedes(low: Expr, high: Expr) -> Expr {
+pub(in crate::lower) fn precedes(low: Expr, high: Expr) -> Expr {
     let span = low.span;
     Expr::condition(ExprKind::Related(Relation::Tree(TreeRelation::Left), vec![low, high]), span)
 }

@@ -40,7 +40,7 @@ pub(super) fn encode(protocol: &mut Protocol, frozen: &[VariableId]) -> Lowering
     // A transition with a port also depends on its partners, so its own guard does not suffice for `cut`.
     for transition in protocol.port_transitions.iter_mut() {
         let ty = Domain::Component(transition.arrow.owner).into();
-        let owner = Local { id: LocalId::new(0), name: "self".to_owned(), ty };
+        let owner = Local::new(LocalId::new(0), "self".to_owned(), ty);
         let (expanded, lacking) = step(&ideal, frozen, &[owner], &mut transition.body, transition.span)?;
         bodies.push(expanded);
         open.push(lacking.possibly);

@@ -11,7 +11,7 @@ use super::expression::{Lowering, Scope, too_large};
 use super::value::Value;
 use super::variants::Variant;
 use crate::lower::encoding::beyond::may_fault;
-use crate::model::notation::DataType;
+use crate::model::notation::{DataType, note_whole};
 use crate::model::{Expr, ExprKind, Local, Quantifier, Statement, build};
 
 /// The maximum number of cases of one construct.
@@ -103,7 +103,9 @@ impl Scope<'_> {
         let position = self.case.choose(ty.variants().count());
         let variant = ty.variants().nth(position).expect("every case has the same types");
 
-        let (fields, locals) = self.symbolic(name, &ty.flat(variant).ty, span);
+        let flat = ty.flat(variant);
+        let (fields, mut locals) = self.symbolic(name, &flat.ty, span);
+        note_whole(&mut locals, name, flat);
         let known = Variant::new(ty, variant, fields, span);
         (known.widened(self.protocol, ty).into(), locals)
     }

@@ -194,7 +194,7 @@ impl<'a> Scope<'a> {
     /// Creates a local name, without bringing it into scope.
     pub(crate) fn fresh(&mut self, name: String, ty: Type) -> Local {
         self.locals += 1;
-        Local { id: LocalId::new(self.locals - 1), name, ty }
+        Local::new(LocalId::new(self.locals - 1), name, ty)
     }
 
     /// Declares a parameter of a step or a quantified name, in the current [case](Scope::by_cases). Returns its value, and

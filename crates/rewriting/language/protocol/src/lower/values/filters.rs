@@ -133,8 +133,7 @@ impl Scope<'_> {
 
         // The ids of parameters are their positions, so the member cannot have the next one. Each use replaces it.
         let parameter = self.fresh(name.text.clone(), Domain::Subset(Arc::new(ty.clone())).into());
-        let placeholder =
-            Local { id: LocalId::new(parameter.id.index() + 1), name: "member".to_owned(), ty: ty.clone() };
+        let placeholder = Local::new(LocalId::new(parameter.id.index() + 1), "member".to_owned(), ty.clone());
         let operands = [&parameter, &placeholder].map(|local| Expr::local(local, name.span));
         let condition = Expr::condition(ExprKind::Member(Box::new(operands)), name.span);
         let filter = Filter { ty: member.clone(), fields: vec![placeholder], condition };
@@ -187,7 +186,8 @@ impl Scope<'_> {
                 expression.kind = self.copy(value, span)?.kind
             }
             ExprKind::Quantified(_, name, body) | ExprKind::Sum(name, body) => {
-                let renamed = self.fresh(name.name.clone(), name.ty.clone());
+                let renamed =
+                    Local { whole: name.whole.clone(), ..self.fresh(name.name.clone(), name.ty.clone()) };
                 let outer = values.insert(name.id, Expr::local(&renamed, span));
                 self.substitute(body, values, span)?;
                 values.remove(&name.id);

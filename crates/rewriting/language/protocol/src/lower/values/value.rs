@@ -18,7 +18,7 @@ use super::variants::Variant;
 use crate::codes;
 use crate::lower::declarations::types::{MAX_FIELDS, check_fields, too_many_fields};
 use crate::lower::did_you_mean;
-use crate::model::notation::{DataType, field_named};
+use crate::model::notation::{DataType, field_named, note_whole};
 use crate::model::{Expr, ExprKind, Local};
 
 /// A lowered expression of any type.
@@ -322,6 +322,9 @@ impl Scope<'_> {
                     unreachable!("a leaf has no parts")
                 }
             }
+        }
+        if !matches!(ty, DataType::Scalar(_)) {
+            note_whole(&mut locals, name, ty.clone().into());
         }
         (Value::assembled(ty, leaves), locals)
     }

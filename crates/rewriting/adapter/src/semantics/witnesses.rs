@@ -1,0 +1,65 @@
+//! The witnesses of a counterexample to a liveness property, and the comparison with those of a stored trace.
+//!
+//! A property about each component has that component as its witness. Any other one has the values of its quantified
+//! names, as an invariant does.
+
+use paramcheck_interface::Truth;
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::model::Response;
+use paramcheck_rewriting_protocol::property::Temporal;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_strategy::instances::temporal::{Refutation, judge};
+
+/// Returns the property if it is a response whose quantified names say more than one component does.
+pub(crate) fn with_bindings<'t>(instance: &Instance<'_>, temporal: &'t Temporal) -> Option<&'t Response> {
+    let Temporal::Response(response) = temporal else { return None };
+    match &response.locals[..] {
+        [] => None,
+        [only] if only.whole.is_none() && instance.protocol.is_actor(&only.ty) => None,
+        _ => Some(response),
+    }
+}
+
+/// Returns values of the quantified names for which the run violates `response`, unless the budget is exhausted.
+pub(crate) fn violated_bindings(
+    interpreter: &Interpreter<'_>,
+    response: &Response,
+    assumption: &Assumption,
+    refutation: &Refutation,
+) -> Option<Vec<String>> {
+    let instance = interpreter.instance;
+    let choices = instance.choices_of(response).ok()?;
+    for (obligation, values) in instance.responses(response).ok()?.iter().zip(choices) {
+        if obligation.component == refutation.component
+            && judge(interpreter, &refutation.lasso, obligation, assumption).ok()? == Truth::Violated
+        {
+            return Some(instance.bindings(&response.locals, &values));
+        }
+    }
+    None
+}
+
+/// Returns the positions of the obligations of `temporal` whose quantified names have the `given` values.
+pub(super) fn obligations_with(instance: &Instance<'_>, temporal: &Temporal, given: &[String]) -> Vec<usize> {
+    let Some(response) = with_bindings(instance, temporal) else { return Vec::new() };
+    let mut positions = Vec::new();
+    for (position, values) in instance.choices_of(response).into_iter().flatten().enumerate() {
+        if instance.bindings(&response.locals, &values) == given {
+            positions.push(position);
+        }
+    }
+    positions
+}
+
+/// Whether the `given` witnesses of a trace describe the `actual` ones. They may omit the name of a variant.
+pub(super) fn describe(given: &[String], actual: &[String]) -> bool {
+    let without_variant = |witness: &str| {
+        let (name, value) = witness.split_once(" = ")?;
+        Some(format!("{name} = {}", &value[value.find('{')?..]))
+    };
+    let matches = |(given, actual): (&String, &String)| {
+        given == actual || without_variant(actual).as_ref() == Some(given)
+    };
+    given.len() == actual.len() && given.iter().zip(actual).all(matches)
+}
