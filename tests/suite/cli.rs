@@ -20,6 +20,8 @@ mod draw;
 mod engines;
 mod every_language;
 #[cfg(feature = "thorough")]
+mod export_commands;
+#[cfg(feature = "thorough")]
 mod exports;
 #[cfg(feature = "thorough")]
 mod figures;

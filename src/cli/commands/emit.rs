@@ -20,7 +20,7 @@ use crate::cli::supervisor;
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("emit", "Export a model or a property for another tool").without_verdict();
 
-const ENGINE_HELP: &str = "The verifier that will read a C program: esbmc, cbmc, 2ls, cpachecker, symbiotic";
+const ENGINE_HELP: &str = "The tool that will read a state space (cadp, mcrl2) or a C program: esbmc, cbmc, 2ls, cpachecker, symbiotic";
 
 #[derive(Args)]
 #[command(after_help = "Without --as, lists the formats for the model's language.

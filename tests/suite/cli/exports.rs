@@ -25,6 +25,9 @@ SPEC F a-n = 1;";
 /// The formats in which an instance of a rewriting system has properties.
 const PROGRAMS: [&str; 6] = ["promela", "smv", "c", "c-standalone", "chc", "aiger"];
 
+/// The words in the header of a program that fails on runtime errors.
+const FAULT_NOTE: &str = "runtime error also counts as a violation";
+
 fn formats(path: &str) -> impl Iterator<Item = &'static str> + use<> {
     let language = paramcheck_driver::language_of(ALL, path, None).unwrap();
     language.info().formats.iter().map(|format| format.name)
@@ -145,37 +148,41 @@ fn no_program_has_a_default_bound() {
             let errors = run(&[&["emit", &path, "--as", format, "-p", "low"], size].concat()).errors_of(2);
             assert!(errors.contains("--bound nat=10"), "{format}: {errors}");
         }
-        assert!(exported(&path, format, "-p low --size 1 --bound nat=10").is_some(), "{format}");
+        let bytes = exported(&path, format, "-p low --size 1 --bound nat=10").unwrap();
+        assert!(
+            String::from_utf8_lossy(&bytes).contains("only about the runs within `--bound nat=10`"),
+            "{format}"
+        );
     }
 }
 
 #[test]
-fn a_program_says_if_it_ignores_runtime_errors() {
+fn a_program_says_if_it_fails_on_runtime_errors() {
     let folder = folder("exports-fault");
     for (body, property, expected) in [
         ("x += 1;", "low", true),
         ("assert x < 2; x := 2;", "low", true),
-        ("x += 1;", "fault", false),
+        ("x += 1;", "fault", true),
         ("x := 2;", "low", false),
     ] {
         let items = "component P { } system many P; var x: 0..2 = 0; invariant low = x <= 2;";
         let path = file(&folder, "m.rws", format!("{items} action up() {{ {body} }}"));
         for format in PROGRAMS {
             let bytes = exported(&path, format, &format!("--size 1 -p {property}")).unwrap();
-            assert_eq!(String::from_utf8_lossy(&bytes).contains("`-p fault`"), expected, "{format}: {body}");
+            assert_eq!(String::from_utf8_lossy(&bytes).contains(FAULT_NOTE), expected, "{format}: {body}");
         }
     }
 }
 
 #[test]
-fn a_program_of_agents_says_if_it_ignores_runtime_errors() {
+fn a_program_of_agents_says_if_it_fails_on_runtime_errors() {
     let folder = folder("exports-fault-agents");
     for (name, text, options, expected) in [
         ("m.labs", AGENTS, "n=1 -p Safe", true),
         ("m.labs", AGENTS, "n=1 -p fault", false),
         ("m.labs", AGENTS, "n=1 -p Safe --wrap", false),
         ("m.rcp", COUNTERS, "-p deadlock", true),
-        ("m.rcp", COUNTERS, "-p fault", false),
+        ("m.rcp", COUNTERS, "-p fault", true),
         ("m.rcp", &COUNTERS.replace("n + 1", "1"), "-p deadlock", false),
         ("m.ccs", "system a.0;", "-p deadlock", false),
     ] {
@@ -183,7 +190,7 @@ fn a_program_of_agents_says_if_it_ignores_runtime_errors() {
         for format in PROGRAMS {
             let bytes = exported(&path, format, options).unwrap();
             assert_eq!(
-                String::from_utf8_lossy(&bytes).contains("`-p fault`"),
+                String::from_utf8_lossy(&bytes).contains(FAULT_NOTE),
                 expected,
                 "{name} {format} {options}"
             );
@@ -208,17 +215,41 @@ fn a_program_states_its_bound_on_steps() {
 }
 
 #[test]
-fn a_formula_or_a_net_says_if_it_ignores_runtime_errors() {
+fn a_formula_or_a_net_mentions_runtime_errors() {
     let folder = folder("exports-fault-formulas");
     for (body, expected) in [("x += 1;", true), ("x := 2;", false)] {
         let items = "component P { } system many P; var x: 0..2 = 0; invariant low = x <= 2;";
         let path = file(&folder, "m.rws", format!("{items} action up() {{ {body} }}"));
-        for (format, options) in [("smt", "-p low"), ("mona", "-p low"), ("formula", "-p low"), ("pnml", "")]
-        {
+        for (format, options, words) in [
+            ("smt", "-p low", "no runtime error either"),
+            ("mona", "-p low", "fault or low"),
+            ("formula", "-p low", "fault or low"),
+            ("pnml", "", "`-p fault`"),
+        ] {
             let bytes = exported(&path, format, options).unwrap();
-            assert_eq!(String::from_utf8_lossy(&bytes).contains("`-p fault`"), expected, "{format}: {body}");
+            assert_eq!(String::from_utf8_lossy(&bytes).contains(words), expected, "{format}: {body}");
         }
     }
+}
+
+#[test]
+fn a_state_space_has_the_invisible_action_of_its_reader() {
+    let folder = folder("exports-aut");
+    let labels = |text: &str, options| {
+        let bytes = exported(&file(&folder, "m.ccs", text), "lts", options)?;
+        let text = String::from_utf8(bytes).unwrap();
+        Some(text.split('"').skip(1).step_by(2).collect::<Vec<_>>().join(" "))
+    };
+
+    let hidden = "system i.tau.größe.0;";
+    assert_eq!(labels(hidden, ""), None);
+    assert_eq!(labels(hidden, "--engine spin"), None);
+    assert_eq!(labels(hidden, "--engine mcrl2").unwrap(), "i tau größe");
+    assert_eq!(labels(hidden, "--engine cadp").unwrap(), "<U+0069> i gr<U+00F6><U+00DF>e");
+
+    let visible = "system i.in.0;";
+    assert_eq!(labels(visible, "").unwrap(), "<U+0069> in");
+    assert_eq!(labels(visible, "--hide in"), None);
 }
 
 #[test]

@@ -48,7 +48,9 @@ pub(super) fn append(tool: &str, key: &str, output: Output) -> Output {
 fn abridge(tool: &str, text: &str) -> String {
     let lines = text.lines().map(str::trim);
     let kept: Vec<String> = match tool {
-        "spin" => lines.filter_map(spin_line).map(str::to_owned).collect(),
+        "spin" => {
+            lines.filter_map(|line| spin_line(line).or_else(|| pan_line(line))).map(str::to_owned).collect()
+        }
         "NuSMV" => lines.filter_map(nusmv_line).collect(),
         "esbmc" | "cbmc" => lines.filter_map(c_verifier_line).map(str::to_owned).collect(),
         "z3" => z3_lines(text),

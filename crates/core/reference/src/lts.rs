@@ -202,7 +202,7 @@ impl Lts {
     }
 
     /// Returns the distinct transitions as (source, label, target), ignoring participants.
-    fn steps(&self) -> impl Iterator<Item = (u32, &str, u32)> {
+    pub fn steps(&self) -> impl Iterator<Item = (u32, &str, u32)> {
         (0..self.ends.len() as u32).flat_map(move |state| {
             // They are sorted.
             let outgoing = self
@@ -214,17 +214,25 @@ impl Lts {
         })
     }
 
-    /// Formats the LTS in the Aldébaran format (`.aut`), which CADP, mCRL2 and other tools read. The format
-    /// cannot express termination.
+    /// Formats the LTS in the Aldébaran format (`.aut`), with `tau` as the invisible action. The format cannot express
+    /// termination.
     ///
     /// # Errors
     /// The budget is exhausted.
     pub fn to_aut(&self, budget: &Budget) -> Result<String, Stop> {
+        self.to_aut_with(str::to_owned, budget)
+    }
+
+    /// Like [`Lts::to_aut`], with another `spelling` of the labels.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn to_aut_with(&self, spelling: impl Fn(&str) -> String, budget: &Budget) -> Result<String, Stop> {
         let mut step = budget.pace();
         let mut text = format!("des (0, {}, {})\n", self.transition_count(), self.states());
         for (state, label, target) in self.steps() {
             step()?;
-            text.push_str(&format!("({state}, \"{label}\", {target})\n"));
+            text.push_str(&format!("({state}, \"{}\", {target})\n", spelling(label)));
         }
         Ok(text)
     }

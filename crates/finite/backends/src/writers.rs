@@ -82,6 +82,7 @@ fn extent<'q>(
     queries: impl IntoIterator<Item = &'q Query>,
 ) -> Result<Bounds, NotWritable> {
     let mut conditions = Vec::from_iter(structure.assumption.iter().chain(&structure.termination));
+    conditions.extend(&structure.fault);
     for query in queries {
         query.demand.condition().each_atom(|atom| {
             conditions.extend(if let Condition::Holds(expression) = atom { Some(expression) } else { None });

@@ -1,8 +1,11 @@
 //! The output formats that all concrete systems share: sequential programs, triples and transition systems.
 
+mod aut;
+
 use std::fmt::Display;
 
 use paramcheck_backends::writers::c::{self, Liveness, Shape, Target, Verifier};
+pub use paramcheck_backends::writers::smv::MEANING as SMV_MEANING;
 use paramcheck_backends::writers::{NotWritable, chc, promela, smv};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
@@ -12,7 +15,6 @@ use paramcheck_interface::{
     About, Bug, Failure, Fairness, Inclusion, Needs, Output, Property, PropertyId, Settings,
 };
 use paramcheck_program::evolution::Evolution;
-use paramcheck_program::expression::terms::FALSE;
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Condition, Demand, Query};
 use paramcheck_program::triple::NotEncoded;
@@ -24,7 +26,7 @@ use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::nearest::{nearest, suggestion};
 
-use crate::{Finite, Integers, Request, Sequential, comparison};
+use crate::{Faults, Finite, Integers, Request, Sequential, comparison};
 
 /// The default state limit for an exported transition system.
 pub const DEFAULT_LTS_STATES: usize = 1_000_000;
@@ -32,9 +34,9 @@ pub const DEFAULT_LTS_STATES: usize = 1_000_000;
 /// The action of the loop that marks where bounds may hide a step. Its arguments are the bounds.
 pub const MAY_EXCEED: &str = "may_exceed";
 
-/// The line of the header that qualifies the claim of an export without the property `fault`.
-pub const FAULT_CAVEAT: &str =
-    "caution:   a step with a runtime error is disabled here, so check the export with `-p fault` too\n";
+/// The end of the comment of a circuit.
+const AIGER_USAGE: &str = "\nThe output is 1 where the property is violated. For ABC:\n  \
+    berkeley-abc -c \"read FILE; pdr\"\n`Property proved` is a proof for this system.\n";
 
 /// A format of a single system.
 pub const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
@@ -63,7 +65,8 @@ pub const TRIPLES: Output = format("triples", &[], "The transition triples");
 pub const TRIPLES_GRAPH: Output =
     Output::new("triples", Needs::Instance, "the transition triples (needs --as dot)");
 /// The state space.
-pub const LTS: Output = format("lts", &["aut"], "The labeled transition system, in the Aldébaran format");
+pub const LTS: Output =
+    format("lts", &["aut"], "The state space in the Aldébaran format; --engine cadp or mcrl2");
 /// The state space as a graph.
 pub const LTS_GRAPH: Output =
     Output::new("lts", Needs::Instance, "the transition graph (needs --as dot, except for processes)");
@@ -97,8 +100,10 @@ pub fn emit(
     let request = Request {
         property: id,
         name: id.map_or("nothing", |id| &model.properties()[id.index()].name),
-        integers: if format == CHC.name { Integers::Unbounded } else { Integers::Bounded },
+        // With mathematical integers, a program would miss the overflows of the model.
+        integers: Integers::Bounded,
         max_steps: about.options.max_steps,
+        faults: if is_program(format) { Faults::Included } else { Faults::Separate },
     };
     let Sequential { structure: mut triples, query, schedule, .. } = model.program(request, budget)?;
     if !is_program(format) {
@@ -109,26 +114,12 @@ pub fn emit(
         triples.notes +=
             &format!("caution:   any verdict is only about the runs within `--max-steps {steps}`\n");
     }
-    if omits_fault(model, request, budget) {
-        triples.notes += FAULT_CAVEAT;
-    }
     program(
         format,
         &Program { model: model.name(), structure: &triples, query: &query, schedule },
         about.engine,
         budget,
     )
-}
-
-/// Whether the model may have runtime errors, but the requested program does not check for them.
-fn omits_fault(model: &dyn Finite, request: Request<'_>, budget: &Budget) -> bool {
-    let fault = model.fault();
-    if fault.is_none() || fault == request.property {
-        return false;
-    }
-
-    let program = model.program(Request { property: fault, max_steps: None, ..request }, budget);
-    !program.is_ok_and(|program| program.query.demand == Demand::Never(Condition::Holds(FALSE)))
 }
 
 /// Whether [`program`] writes this format.
@@ -177,15 +168,7 @@ pub fn program(
     }
 
     let text = match format {
-        "aiger" if matches!(program.query.demand, Demand::Never(_)) => {
-            let mut bytes = paramcheck_symbolic::Sequential::new(&Circuit::new(program, budget)?).aiger();
-            // This format has no header, but it may end with a comment.
-            if !program.structure.notes.is_empty() {
-                bytes.extend(format!("c\n{}", program.structure.notes).bytes());
-            }
-            return Ok(bytes);
-        }
-        "aiger" => return Err(not_writable("a circuit can express only safety properties")),
+        "aiger" => return aiger(program, budget),
         "c" => in_c(c_target(engine)?, Liveness::Termination),
         "c-lasso" if is_eventually => in_c(c_target(engine)?, Liveness::Safety),
         "c-lasso" => {
@@ -196,8 +179,8 @@ pub fn program(
             let encoding = chc::Encoding::fastest(&program.query.demand);
             chc::chc(program, chc::Options { encoding, with_proof: false }, budget)
         }
-        "promela" => promela::promela(program, budget),
-        "smv" => smv::smv(program, budget),
+        "promela" => promela::exported(program, budget),
+        "smv" => smv::exported(program, budget),
         _ => return Err(Bug::new(format!("`{format}` is not a program format")).into()),
     };
 
@@ -209,6 +192,23 @@ pub fn program(
         }
         reason => not_writable(reason),
     })
+}
+
+/// Writes a circuit, whose only output is a violation or a runtime error.
+fn aiger(program: &Program<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+    let Demand::Never(violation) = &program.query.demand else {
+        return Err(not_writable("a circuit can express only safety properties"));
+    };
+    let mut query = program.query.clone();
+    if let Some(fault) = &program.structure.fault {
+        query.demand = Demand::Never(Condition::Or(vec![violation.clone(), Condition::Holds(fault.clone())]));
+    }
+
+    let circuit = Circuit::new(&Program { query: &query, ..*program }, budget)?;
+    let mut bytes = paramcheck_symbolic::Sequential::new(&circuit).aiger();
+    // This format has no header, but it may end with a comment.
+    bytes.extend(format!("c\n{}{AIGER_USAGE}", program.heading()).bytes());
+    Ok(bytes)
 }
 
 fn c_target(engine: Option<&str>) -> Result<Target, Failure> {
@@ -335,7 +335,7 @@ pub fn lts(lts: &Lts, about: &About<'_>, budget: &Budget) -> Result<String, Fail
     }
 
     let lts = if is_plain { lts } else { &result };
-    Ok(if about.as_dot { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
+    if about.as_dot { Ok(lts.to_dot(budget)?) } else { aut::write(lts, about.engine, budget) }
 }
 
 /// Splits a list at the commas outside parentheses.

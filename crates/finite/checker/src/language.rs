@@ -262,6 +262,17 @@ pub struct Request<'a> {
     pub integers: Integers,
     /// The bound on the length of runs.
     pub max_steps: Option<usize>,
+    /// The treatment of runtime errors.
+    pub faults: Faults,
+}
+
+/// The treatment of runtime errors in the program for another property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Faults {
+    /// The program ignores them, and the caller decides them with a second program.
+    Separate,
+    /// The program fails on them, including those in the property; see [`Structure::fault`].
+    Included,
 }
 
 /// A sequential program for one property. For runtime errors, the error condition `false` needs no engine.

@@ -24,8 +24,8 @@ pub use finding::{
     Finding, Proof, Rechecked, Status, incomplete, needs_all_runs, no_value, not_encoded, within_bound,
 };
 pub use language::{
-    Confirmed, Declined, Decoder, Finite, Integers, Judged, Limits, Probe, Rechecker, Request, Risk, Sampler,
-    Searched, Sequential, Size, Space, Translation, rechecker,
+    Confirmed, Declined, Decoder, Faults, Finite, Integers, Judged, Limits, Probe, Rechecker, Request, Risk,
+    Sampler, Searched, Sequential, Size, Space, Translation, rechecker,
 };
 use paramcheck_interface::{Choice, LanguageOption};
 pub use verdict::{checker, explore};

@@ -19,6 +19,16 @@ pub struct Program<'a> {
     pub schedule: Schedule,
 }
 
+impl Structure {
+    /// Returns the line of a header that announces [`Structure::fault`], or nothing.
+    pub fn fault_note(&self) -> &'static str {
+        match self.fault {
+            Some(_) => "fault:     a reachable runtime error also counts as a violation\n",
+            None => "",
+        }
+    }
+}
+
 impl Program<'_> {
     /// Returns the header, without comment delimiters: the model, the property and the scheduler.
     pub fn heading(&self) -> String {
@@ -36,7 +46,7 @@ impl Program<'_> {
             }
         };
         format!(
-            "model:     {}\nprogram:   {}, {}, {}, {}\nproperty:  {query}\nschedule:  {}\n{}",
+            "model:     {}\nprogram:   {}, {}, {}, {}\nproperty:  {query}\nschedule:  {}\n{}{}",
             self.model,
             plural(structure.agents.len(), "agent"),
             plural(structure.counters.len(), "program counter"),
@@ -44,6 +54,7 @@ impl Program<'_> {
             plural(structure.triples.len(), "triple"),
             structure.order.as_deref().unwrap_or(self.schedule.words()),
             structure.notes,
+            structure.fault_note(),
         )
     }
 

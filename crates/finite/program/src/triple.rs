@@ -85,6 +85,9 @@ pub struct Structure {
     pub invariants: Vec<Expression>,
     /// A condition on the variables that termination requires, in addition to final locations.
     pub termination: Option<Expression>,
+    /// The condition that the model has a runtime error in this state. A written program fails where it holds, whatever its
+    /// query. Only exports have it, since the engines decide runtime errors with a program of their own.
+    pub fault: Option<Expression>,
     /// Lines for the header of a generated text, which explain the values of the variables.
     pub notes: String,
     /// A description of the scheduling assumption, if the triples themselves enforce it.

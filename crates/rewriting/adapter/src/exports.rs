@@ -9,10 +9,12 @@ pub(crate) mod smt;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::export::{self, FAULT_CAVEAT};
+use paramcheck_checker::export;
 use paramcheck_interface::{About, Failure, PropertyId};
+use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_translation::expansion::{Expansion, NoExpansion, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 
@@ -35,7 +37,7 @@ pub(crate) fn emit(
         let message = format!("`--as {format}` does not apply to instances");
         return Err(Failure::unsupported(message, "omit --size and --tree"));
     } else if format != expanded::RWS.name {
-        Ok(fault_comment(model, format, about) + &verification_condition(model, format, about, budget)?)
+        verification_condition(model, format, about, budget)
     } else if settings.fairness.is_some() {
         Err(export::ignored_option(format, "--fairness"))
     } else if let Some((name, value)) = settings.parameters.first_key_value() {
@@ -82,22 +84,8 @@ fn net_errors(model: &RewritingModel, format: &str, about: &About<'_>) -> Option
     if export::is_program(format) { errors.collect() } else { Some(errors.flatten().collect()) }
 }
 
-/// Returns [`FAULT_CAVEAT`] as a comment of a verification condition, or nothing if it does not apply.
-fn fault_comment(model: &RewritingModel, format: &str, about: &About<'_>) -> String {
-    let is_about_fault = about.properties.iter().any(|id| model.is_fault(&model.properties[id.index()]));
-    if is_about_fault || !model.can_fault {
-        return String::new();
-    }
-
-    let marker = match format {
-        "smt" => ";",
-        "mona" => "#",
-        _ => "//",
-    };
-    format!("{marker} {FAULT_CAVEAT}")
-}
-
-/// Prints the verification condition of the selected safety property, or of `deadlock` if none is selected.
+/// Prints the verification condition of the selected safety property, or of `deadlock` if none is selected. It
+/// also excludes runtime errors, since the property is meaningful only up to the first of them.
 fn verification_condition(
     model: &RewritingModel,
     format: &str,
@@ -113,29 +101,40 @@ fn verification_condition(
         ));
     }
 
+    let fault = model.find(FAULT).filter(|fault| model.can_fault && *fault != id);
     if format == smt::SMT.name {
-        return smt::emit(model, id, budget);
+        let mut script = smt::emit(model, id, budget)?;
+        if let Some(fault) = fault {
+            script += "\n(reset)\n; The property holds only if there is no runtime error either.\n";
+            script += &smt::emit(model, fault, budget)?;
+        }
+        return Ok(script);
     }
 
     let Goal::Safety(violation) = goal else {
         let message = format!("`{}` is not a safety property, so it has no such formula", property.name);
         return Err(Failure::unsupported(message, "`--certificate` saves the proof of a liveness property"));
     };
-    if let Some(error) = model.subject().net_error(property, violation) {
+    if fault.is_none()
+        && let Some(error) = model.subject().net_error(property, violation)
+    {
         return formula::emit(&model.core, model.shown_system(), property, &error, format, about);
     }
 
-    let expansion =
-        Expansion::new(&model.protocol, &[(&property.name, violation.goal())], Variables::Cone, budget);
-    let expansion = expansion.map_err(|reason| no_expansion(format, reason))?;
-    formula::emit(
-        &model.core,
-        &expansion.system,
-        property,
-        &expansion.system.errors.as_slice()[0],
-        format,
-        about,
-    )
+    let mut goals = vec![(property.name.as_str(), violation.goal())];
+    goals.extend(fault.map(|_| (FAULT, SafetyGoal::Fault)));
+    let expansion = Expansion::new(&model.protocol, &goals, Variables::Cone, budget);
+    let system = expansion.map_err(|reason| no_expansion(format, reason))?.system;
+
+    let errors = system.errors.as_slice();
+    if fault.is_none() {
+        return formula::emit(&model.core, &system, property, &errors[0], format, about);
+    }
+    let either = NamedError {
+        name: format!("{FAULT} or {}", property.name),
+        formula: ErrorFormula::Or(errors.iter().map(|error| error.formula.clone()).collect()),
+    };
+    formula::emit(&model.core, &system, property, &either, format, about)
 }
 
 fn no_expansion(format: &str, reason: NoExpansion) -> Failure {

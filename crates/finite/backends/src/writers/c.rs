@@ -14,6 +14,8 @@
 //! - *Eventually*, as reachability ([`Liveness::Safety`]): the program saves the state at a nondeterministic
 //!   point. It is an error if that state recurs, or the run gets stuck, before the condition holds (Biere,
 //!   Artho and Schuppan, *Liveness Checking as Safety Checking*, 2002). Only this encoding supports fairness.
+//! - If the structure has a [fault](paramcheck_program::Structure::fault), `runtime_error` tests it, and the program
+//!   fails there as it does on a violation. For *eventually*, a run then continues after the condition has held.
 //! - [`Shape::Base`] and [`Shape::Step`] are the two halves of k-induction.
 //! - [`c_with_invariant`] checks that a list of states is an inductive invariant.
 //! - [`Target::Standalone`] simulates and prints one random run.
@@ -43,6 +45,7 @@ mod prelude;
 mod standalone;
 mod state;
 mod step;
+mod usage;
 
 /// The tool that reads the program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -176,8 +179,8 @@ pub(crate) const KEYWORDS: &[&str] = &[
     "sizeof", "static", "struct", "switch", "typedef", "union", "unsigned", "void", "volatile", "while", "asm",
     "alignas", "alignof", "bool", "constexpr", "false", "nullptr", "static_assert", "thread_local", "true", "typeof",
     "typeof_unqual", "i386", "linux", "unix",
-    "able", "agent", "allowed", "any", "any_listed", "assume", "below", "changed", "check", "choice", "did", "differs", "first", "holds", "init",
-    "listed", "main", "may", "next", "pass", "random", "reach_error", "remember", "save", "saved", "saves", "settle", "show",
+    "able", "agent", "allowed", "any", "any_listed", "assume", "below", "changed", "check", "choice", "did", "differs", "first", "has_held", "holds", "init",
+    "listed", "main", "may", "next", "pass", "random", "reach_error", "remember", "runtime_error", "save", "saved", "saves", "settle", "show",
     "step", "stuck", "terminated", "violated", "words",
 ];
 

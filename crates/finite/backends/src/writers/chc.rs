@@ -123,6 +123,8 @@ struct Writer<'a> {
     saved: Option<(Cell, Vec<Cell>)>,
     /// The fairness flags of each agent.
     flags: Vec<[Cell; 2]>,
+    /// The flag that the condition of "eventually" has held. With it, a run continues, to look for runtime errors.
+    has_held: Option<Cell>,
     choice: Cell,
     offers: Offers<'a>,
     budget: &'a Budget,
@@ -173,6 +175,7 @@ impl<'a> Writer<'a> {
             did: needs.did.then(|| finite("did", structure.labels.len() + 1)),
             saved,
             flags: flags.collect(),
+            has_held: (is_lasso && structure.fault.is_some()).then(|| Cell::boolean("has_held")),
             choice: Cell::choice(structure.triples.len() + usize::from(program.is_round_robin()), encoding),
             offers: Offers::new(structure),
             budget,
@@ -187,6 +190,7 @@ impl<'a> Writer<'a> {
             cells.extend(copies);
         }
         cells.extend(self.flags.iter().flatten());
+        cells.extend(&self.has_held);
         cells
     }
 

@@ -15,6 +15,15 @@ use super::{Legend, Needs, NotWritable, extent};
 /// The largest integer magnitude in Spin and NuSMV. The minimum is excluded because it has no literal.
 const MAX_NUMBER: i64 = i32::MAX as i64;
 
+/// The party that runs the verifier on a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Runner {
+    /// A back end, which checks that the search was complete.
+    Backend,
+    /// A user, who relies on the header.
+    User,
+}
+
 /// The input of a writer, with precomputed facts about it.
 pub(crate) struct Plan<'a> {
     pub(super) structure: &'a Structure,
@@ -23,6 +32,7 @@ pub(crate) struct Plan<'a> {
     pub(super) schedule: Schedule,
     /// The header, without comment delimiters.
     pub(super) heading: String,
+    pub(super) runner: Runner,
     /// The annotations of an instance, or `None` in programs for back ends.
     pub(super) legend: Option<&'a Legend>,
     /// The combined needs of all properties.
@@ -49,7 +59,16 @@ impl<'a> Plan<'a> {
     /// A number may exceed 32 bits.
     pub(super) fn of_program(program: &Program<'a>) -> Result<Self, NotWritable> {
         let Program { structure, query, schedule, .. } = *program;
-        Plan::new(structure, std::slice::from_ref(query), schedule, program.heading(), None)
+        let plan = Plan::new(structure, std::slice::from_ref(query), schedule, program.heading(), None)?;
+        Ok(Plan { runner: Runner::Backend, ..plan })
+    }
+
+    /// Plans the same program for a user.
+    ///
+    /// # Errors
+    /// A number may exceed 32 bits.
+    pub(super) fn of_export(program: &Program<'a>) -> Result<Self, NotWritable> {
+        Ok(Plan { runner: Runner::User, ..Plan::of_program(program)? })
     }
 
     /// Plans an annotated instance with the safety properties `queries`.
@@ -61,7 +80,8 @@ impl<'a> Plan<'a> {
         queries: &'a [Query],
         legend: &'a Legend,
     ) -> Result<Self, NotWritable> {
-        Plan::new(structure, queries, Schedule::Any, legend.heading.clone(), Some(legend))
+        let heading = legend.heading.clone() + structure.fault_note();
+        Plan::new(structure, queries, Schedule::Any, heading, Some(legend))
     }
 
     fn new(
@@ -100,6 +120,7 @@ impl<'a> Plan<'a> {
             queries,
             schedule,
             heading,
+            runner: Runner::User,
             legend,
             needs: Needs::of(queries.iter().map(|query| query.demand.condition())),
             takes_turns: schedule == Schedule::RoundRobin && structure.agents.len() > 1,

@@ -1,6 +1,6 @@
 //! Programs for Spin: one process that takes one triple per step.
 //!
-//! Each step is an option of the only loop. It is a `d_step`, so it has no intermediate states, and it prints
+//! Each step is an option of the only loop. It is a `d_step` or an `atomic`, so it has no intermediate states, and it prints
 //! the number of its triple, so that a trail can be parsed. A state without steps stutters. Spin's states are
 //! therefore those of the structure, with two exceptions:
 //!
@@ -10,8 +10,8 @@
 //!
 //! Properties are never claims, and each run of Spin checks one. The claim for *never* ends, and thus reports
 //! a violation, as soon as the condition holds. The claim for *eventually* accepts the runs that avoid the
-//! condition forever. Assertions are not used, because they would be copied into every step or be steps
-//! themselves. LTL formulas are not used, because Spin copies them into fixed-size buffers.
+//! condition forever. The only assertion is that of an export, which fails on a runtime error of the model.
+//! LTL formulas are not used, because Spin copies them into fixed-size buffers.
 //!
 //! A program for a back end has one property, and treats deadlock like any other condition. An instance is
 //! written for users who run Spin themselves: locations have state names, each property has a claim, and a
@@ -19,15 +19,12 @@
 //! component is in a final state. With `-DNOREDUCE` and `-noclaim`, Spin's states are exactly those of the
 //! instance.
 
-use std::fmt::Write as _;
-
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
 use paramcheck_program::notation::{Connective, Syntax};
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Demand, Query};
 use paramcheck_program::triple::{Counter, Structure, Triple, TripleId};
-use paramcheck_text::comment;
 use paramcheck_text::names::Names;
 
 use super::plan::Plan;
@@ -36,7 +33,9 @@ use super::{Legend, NotWritable};
 
 mod claim;
 mod declare;
+mod heading;
 mod process;
+mod sequence;
 
 /// The reserved words of Promela, of its LTL formulas, and of the C code that Spin generates.
 #[rustfmt::skip]
@@ -46,7 +45,7 @@ pub const KEYWORDS: &[&str] = &[
     "enabled", "end", "equivalent", "eval", "eventually", "false", "fi", "for", "full", "get_priority", "global",
     "goto", "hidden", "if", "implies", "in", "init", "inline", "int", "len", "local", "ltl", "mtype", "nempty",
     "never", "next", "nfull", "non_progress", "notrace", "np_", "od", "of", "pc_value", "pid", "printf",
-    "printm", "priority", "proctype", "progress", "provided", "release", "return", "run", "select",
+    "printm", "priority", "proctype", "progress", "provided", "release", "return", "run", "runtime_errors", "select",
     "set_priority", "short", "show", "skip", "STDIN", "stronguntil", "timeout", "trace", "true", "typedef",
     "unless", "unsigned", "until", "weakuntil", "xr", "xs",
     "auto", "case", "char", "const", "continue", "default", "double", "enum", "extern", "float", "linux", "long",
@@ -72,6 +71,14 @@ pub fn promela(program: &Program<'_>, budget: &Budget) -> Result<String, NotWrit
     write(Plan::of_program(program)?, budget)
 }
 
+/// Like [`promela`], with a header for users who run Spin themselves.
+///
+/// # Errors
+/// Promela cannot express the program, or `budget` is exhausted.
+pub fn exported(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable> {
+    write(Plan::of_export(program)?, budget)
+}
+
 /// A structure with any number of safety properties, annotated for human readers.
 ///
 /// # Errors
@@ -95,8 +102,14 @@ fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
 
 /// Returns an upper bound on the size of Spin's state vector, in bytes.
 pub(crate) fn vector_bytes(structure: &Structure) -> usize {
-    // One word per counter and variable, plus Spin's overhead for the process and the claim.
-    (structure.counters.len() + structure.variables.len()) * 4 + 256
+    // One word per counter, variable and temporary, plus Spin's overhead for the process and the claim.
+    (structure.counters.len() + structure.variables.len() + temporaries(structure)) * 4 + 256
+}
+
+/// Returns the number of temporaries. Simultaneous assignments need one for each value.
+fn temporaries(structure: &Structure) -> usize {
+    let most = structure.triples.iter().map(|triple| triple.assignments.len()).max().unwrap_or(0);
+    if most > 1 { most } else { 0 }
 }
 
 /// The writer, with all identifiers chosen in advance.
@@ -149,45 +162,9 @@ impl<'a> Writer<'a> {
         Ok(Writer { terms, may, has_phase, phase, claims, process })
     }
 
-    fn heading(&self) -> String {
-        let plan = &self.terms.plan;
-        let mut text = plan.heading.clone();
-        let vector = vector_bytes(plan.structure);
-        let vector =
-            if vector > 1024 { format!("-DVECTORSZ={} ", vector.div_ceil(64) * 64) } else { String::new() };
-
-        if plan.legend.is_some() {
-            let _ = write!(
-                text,
-                "\nTo explore all reachable states and report deadlocks (as invalid end states):\n  \
-                 spin -search -DNOREDUCE {vector}-m1000000 -noclaim FILE\n"
-            );
-            for (query, claim) in plan.queries.iter().zip(&self.claims) {
-                let _ = writeln!(text, "To check whether `{}` is reachable:", query.name);
-                let _ = writeln!(text, "  spin -search -DNOREDUCE {vector}-m1000000 -ltl {claim} FILE");
-            }
-            text += "-m sets the maximum search depth; Spin reports if it is too small.\n";
-        }
-
-        if plan.legend.is_none() {
-            for query in plan.queries {
-                let (how, kind) = match query.demand {
-                    Demand::Never(_) => {
-                        ("-bfs -m1000000 -DSAFETY", "the condition is reachable (finds a shortest path)")
-                    }
-                    Demand::Eventually(_) | Demand::Recoverable { .. } => {
-                        ("-a -m1000000", "a run avoids the condition forever")
-                    }
-                };
-                let _ = write!(
-                    text,
-                    "\nTo check whether {kind}:\n  spin -search {how} -DNOREDUCE {vector}FILE\n"
-                );
-            }
-        }
-
-        text += "To print the counterexample as triple numbers:\n  spin -t FILE\n";
-        comment::block(&text) + "\n"
+    /// Returns the conjunct that excludes the phases between steps, with its connective, or nothing.
+    fn now(&self) -> String {
+        if self.has_phase { format!("{} == 0 && ", self.phase) } else { String::new() }
     }
 
     /// Returns the condition that a triple is enabled, regardless of the turn.

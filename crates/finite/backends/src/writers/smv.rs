@@ -36,7 +36,7 @@ use paramcheck_text::comment;
 use paramcheck_text::names::Names;
 use rustc_hash::FxHashMap;
 
-use super::plan::Plan;
+use super::plan::{Plan, Runner};
 use super::terms::{Dialect, Terms};
 use super::{Legend, NotWritable, Ranges};
 
@@ -88,12 +88,23 @@ const NO_STEP: &str = "none";
 /// The name of the property in a program for a back end.
 pub(crate) const PROPERTY: &str = "checked";
 
+/// The line of a header that explains the output of NuSMV.
+pub const MEANING: &str = "`is true` is a proof for this system. The exit code is 0 for `is false` too.\n";
+
 /// Writes the program for NuSMV.
 ///
 /// # Errors
 /// NuSMV cannot express the program, or `budget` is exhausted.
 pub fn smv(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable> {
     write(Plan::of_program(program)?, budget)
+}
+
+/// Like [`smv`], with a header for users who run NuSMV themselves.
+///
+/// # Errors
+/// NuSMV cannot express the program, or `budget` is exhausted.
+pub fn exported(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable> {
+    write(Plan::of_export(program)?, budget)
 }
 
 /// Returns the identifier that [`smv`] gives to each variable.
@@ -205,7 +216,8 @@ impl<'a> Writer<'a> {
                   NuSMV FILE
             "}
         };
-        comment::lines("-- ", &format!("{}\n{usage}\n", plan.heading))
+        let meaning = if plan.runner == Runner::User { MEANING } else { "" };
+        comment::lines("-- ", &format!("{}\n{usage}{meaning}\n", plan.heading))
     }
 
     /// The triples that may be taken, ascending.

@@ -169,6 +169,11 @@ impl<'a> Terms<'a> {
         self.syntax().all(&each.chain(data).collect::<Vec<_>>())
     }
 
+    /// The condition that the model has a runtime error, if the program must fail there.
+    pub(super) fn fault(&self) -> Option<String> {
+        self.structure().fault.as_ref().map(|fault| self.condition(fault))
+    }
+
     /// Returns the condition that the variable `turn` names a participant of a triple.
     pub(super) fn is_turn(&self, turn: &str, triple: &Triple) -> String {
         (self.dialect.of_numbers)(turn, &Ranges::agents(self.structure(), triple))

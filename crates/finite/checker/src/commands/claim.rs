@@ -71,11 +71,16 @@ impl Builder<'_> {
         let is_within = self.bound(max_steps.map(|steps| steps.saturating_add(1)));
         let is_known = |atom: &Atom| if matches!(atom, Atom::Takes(_)) { is_within.clone() } else { TRUE };
         let known = claim.atoms.iter().map(is_known).collect_vec();
+        let fault = &mut self.encoder.definitions.structure.fault;
+        *fault = fault.take().map(|fault| all([is_within.clone(), fault]));
+        let seeks_faults = fault.is_some();
 
         // An automaton that accepts nothing has no initial state, so it starts in an extra state without transitions.
         let dead = automaton.states.len() as i64;
-        let initial =
-            automaton.initial.iter().map(|state| i64::from(*state)).pad_using(1, |_| dead).collect();
+        let mut initial = automaton.initial.iter().map(|state| i64::from(*state)).collect_vec();
+        if initial.is_empty() || seeks_faults {
+            initial.push(dead);
+        }
         let state =
             self.encoder.state_variable(Variable::shared("claim at".to_owned(), (0, dead.max(1)), initial));
         let is_due = self.encoder.flag("claim is due".to_owned());
@@ -88,6 +93,17 @@ impl Builder<'_> {
                 any(lost.map(|sink| is(state, sink.into())))
             }
         };
+
+        // The automaton blocks the runs that satisfy the property. The extra state follows them to their runtime errors.
+        if seeks_faults {
+            let draft = Draft {
+                label: "claim is ignored".to_owned(),
+                guard: is(state, dead),
+                assignments: letter.iter().map(|flag| (*flag, FALSE)).collect(),
+                meaning: Meaning::Nothing,
+            };
+            observer.reads.push((draft, 0));
+        }
 
         for draft in self.encoder.preferences() {
             self.encoder.add(Draft { guard: all([is(is_due, 0), draft.guard]), ..draft });

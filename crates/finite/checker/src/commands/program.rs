@@ -27,7 +27,8 @@ use super::prefix::Evaluator;
 use crate::counting::Counted;
 use crate::verifiers::{self, Counts};
 use crate::{
-    Confirmed, Declined, Decoder, Finding, Integers, Limits, Request, Sequential, Translation, needs_all_runs,
+    Confirmed, Declined, Decoder, Faults, Finding, Integers, Limits, Request, Sequential, Translation,
+    needs_all_runs,
 };
 
 /// The maximum number of states that are searched for a fair continuation of a bad prefix.
@@ -63,7 +64,13 @@ pub(crate) fn count(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Counted, Failure> {
-    let request = Request { property: None, name: "deadlock", integers: Integers::Bounded, max_steps: None };
+    let request = Request {
+        property: None,
+        name: "deadlock",
+        integers: Integers::Bounded,
+        max_steps: None,
+        faults: Faults::Separate,
+    };
     let (structure, query, decoding) =
         &encode(translation.commands(), translation, &Goal::NoDeadlock, request, budget)?;
     let program = Program { model: "", structure, query, schedule: Schedule::Any };
@@ -98,6 +105,9 @@ fn encode(
     }
 
     let mut builder = Builder::new(system, encoder)?;
+    if request.faults == Faults::Included && builder.fault != FALSE {
+        builder.encoder.definitions.structure.fault = Some(builder.fault.clone());
+    }
     let mut bad = match goal {
         Goal::NoFault => builder.in_state(builder.fault.clone(), request.max_steps),
         Goal::NoDeadlock => {

@@ -11,7 +11,7 @@ use paramcheck_program::query::{Condition, Demand};
 
 use super::{Announce, not_searched, open_overflow};
 use crate::verifiers::Verifier;
-use crate::{Declined, Finding, Finite, Integers, Request, Sequential, Status, within_bound};
+use crate::{Declined, Faults, Finding, Finite, Integers, Request, Sequential, Status, within_bound};
 
 /// The programs of one call.
 struct Programs<'a> {
@@ -65,6 +65,7 @@ impl<'a> Programs<'a> {
             name: &self.model.properties()[id.index()].name,
             integers,
             max_steps: self.max_steps,
+            faults: Faults::Separate,
         }
     }
 

@@ -101,10 +101,11 @@ impl Definitions {
         Ok(by(id))
     }
 
-    /// Returns the structure, without the definitions that neither its triples nor `others` use.
+    /// Returns the structure, without the definitions that neither its triples, its fault nor `others` use.
     pub fn finish(mut self, others: Vec<&mut Expression>) -> Structure {
         let mut definitions = std::mem::take(&mut self.structure.definitions);
         let mut roots = others;
+        roots.extend(&mut self.structure.fault);
         for triple in self.structure.triples.iter_mut() {
             roots.push(&mut triple.guard);
             roots.extend(triple.assignments.iter_mut().map(|assignment| &mut assignment.value));

@@ -49,6 +49,7 @@ fn compare(backend: &dyn Backend, name: &str, text: &str, language: Language) ->
                 name: &check.name,
                 integers: Integers::Bounded,
                 max_steps: None,
+                faults: paramcheck_checker::Faults::Separate,
             };
             let Sequential { structure, query, decoder, .. } = &model.program(request, budget).unwrap();
 

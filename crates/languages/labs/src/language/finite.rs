@@ -14,7 +14,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::counting::Counted;
 use paramcheck_checker::{
-    Declined, Finding, Finite, Integers, Limits, Rechecker, Request, Sequential, Space, Translation,
+    Declined, Faults, Finding, Finite, Integers, Limits, Rechecker, Request, Sequential, Space, Translation,
     needs_all_runs, rechecker, reference, verifiers,
 };
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, PropertyId, Trace};
@@ -46,7 +46,7 @@ impl Finite for LabsModel {
     }
 
     fn translate(&self, _: Integers, budget: &Budget) -> Result<Box<dyn Translation + '_>, Declined> {
-        commands::translate(self, fault(), budget)
+        commands::translate(self, fault(), Faults::Separate, budget)
     }
 
     fn space(&self, options: &Options<'_>, budget: &Budget) -> Result<Box<dyn Space + '_>, Declined> {
@@ -69,7 +69,7 @@ impl Finite for LabsModel {
         // `always false` is violated in exactly those states of the program that are states of the system.
         let everywhere = Property { formula: Expr::Number(0), ..always_true() };
         let AgentProgram { structure, query, .. } =
-            &self.triples(Goal::Property(&everywhere), None, budget)?;
+            &self.triples(Goal::Property(&everywhere), None, Faults::Separate, budget)?;
         let program = Program { model: self.name(), structure, query, schedule: Schedule::Any };
         let counts =
             verifiers::count(&program, &structure.variables.indices().collect_vec(), options, budget)?;

@@ -22,6 +22,7 @@
 //! the resulting states with the reference semantics.
 
 use paramcheck_base::limits::Budget;
+use paramcheck_checker::Faults;
 use paramcheck_program::Structure;
 use paramcheck_program::expression::define::Definitions;
 use paramcheck_program::expression::terms::{variable, within};
@@ -63,6 +64,22 @@ pub fn program(
     steps: Option<usize>,
     budget: &Budget,
 ) -> Result<AgentProgram, Unsupported> {
+    with_faults(system, text, rules, goal, steps, Faults::Separate, budget)
+}
+
+/// Like [`program`], with a choice of whether it fails on runtime errors.
+///
+/// # Errors
+/// See [`program`].
+pub fn with_faults(
+    system: &System,
+    text: &str,
+    rules: Rules,
+    goal: Goal<'_>,
+    steps: Option<usize>,
+    faults: Faults,
+    budget: &Budget,
+) -> Result<AgentProgram, Unsupported> {
     if steps > Some(MAX_STEPS) {
         return Err(Unsupported::Steps);
     }
@@ -78,7 +95,7 @@ pub fn program(
     let cells = Cells::new(system, engine.values(), &mut structure);
     let cell_count = structure.variables.len();
     let shared = Shared::new(machine, &mut structure);
-    let needed = Needed::new(goal, steps, &mut structure);
+    let needed = Needed::new(goal, steps, faults, &mut structure);
     let texts = Texts { system, text, rules };
     let title = |kind: KindId, triple: triples::TripleId| texts.action(&kinds[kind].triples[triple]);
     let (counters, joins) = counter::counters(system, kinds, title, &mut structure);

@@ -1,9 +1,10 @@
 //! The output formats of R-CHECK.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::export;
+use paramcheck_checker::{Finite, export};
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_temporal::system::Fairness;
+use paramcheck_text::comment;
 
 use super::model::RcheckModel;
 use super::{INFO, graph};
@@ -52,7 +53,8 @@ pub(super) fn emit(
             if about.options.max_steps.is_none()
                 && let Some(specs) = selected_specs(model, about) =>
         {
-            smv(system, &specs).map_err(export::not_writable)
+            let module = smv(system, &specs).map_err(export::not_writable)?;
+            Ok(smv_header(model) + &module)
         }
         "rws" => Err(Failure::unsupported(
             "`--as rws` translates a system with any number of agents",
@@ -65,6 +67,17 @@ pub(super) fn emit(
         _ => Err(INFO.no_such_output(format)),
     };
     text.map(Vec::from)
+}
+
+/// Returns the header of the direct translation to SMV.
+fn smv_header(model: &RcheckModel) -> String {
+    let text = format!(
+        "model:     {}\n\nEach SPEC is an LTL property, which is also false if a runtime error is reachable.\n  \
+         NuSMV FILE\n{}",
+        model.name(),
+        export::SMV_MEANING
+    );
+    comment::lines("-- ", &text)
 }
 
 /// Checks that each instance has initial values, without listing them all.

@@ -8,13 +8,14 @@
 //! number of instances. Each receive is parenthesized with its own location. Observations and labels are bits
 //! of the next state ([`specs`]).
 //!
-//! A step that exceeds a range has no next state, so the properties are meaningful only if `fault$` is always
-//! false. That is checked as an additional invariant ([`faults`]). With [`System::as_rcheck`], such a step is
+//! A step that exceeds a range has no next state. So every property also requires that `fault$` is always false
+//! ([`faults`]), and a state with a fault stutters, since NuSMV ignores finite runs. With [`System::as_rcheck`], such a step is
 //! disabled instead. [`steps`] writes the definitions and the steps.
 //!
-//! The translation rejects an unbounded `int`, a divisor that may be 0, and property variables with too many
-//! values.
+//! The translation rejects an unbounded `int`, [arithmetic] that NuSMV would compute differently, and property
+//! variables with too many values.
 
+mod arithmetic;
 mod faults;
 mod names;
 mod observed;
@@ -27,12 +28,11 @@ use names::Names;
 use observed::Observed;
 use rustc_hash::FxHashSet;
 use specs::Specs;
-use terms::{Terms, all, any};
+use terms::{FALSE, Terms, all, any};
 
 use super::values::Values;
 use crate::syntax::model::{
-    Action, Arithmetic, Atom, Command, Expr, InstanceId, LocalId, Moment, Proposition, Spec, StateAtom,
-    System, Term, Type,
+    Action, Atom, Command, Expr, InstanceId, LocalId, Moment, Proposition, Spec, StateAtom, System, Type,
 };
 
 /// The reason why a system cannot be translated for NuSMV.
@@ -41,18 +41,21 @@ pub enum NotWritten {
     /// A variable may have infinitely many values.
     #[error("`{0}` has no range, but NuSMV requires one")]
     Unbounded(String),
-    /// A divisor is not a nonzero constant.
-    #[error("division can only be translated for NuSMV if the divisor is a nonzero constant")]
+    /// A divisor may be 0.
+    #[error("a divisor may be 0, on which NuSMV aborts")]
     Division,
-    /// A number is too large.
-    #[error("the translation for NuSMV only supports numbers up to {MAX_NUMBER}")]
+    /// A range is too large.
+    #[error("the translation for NuSMV only supports ranges up to {MAX_NUMBER}")]
     Number,
+    /// A constant or an intermediate result may be too large.
+    #[error("numbers may overflow the 32 bits that NuSMV computes with")]
+    Overflow,
     /// An observation of property variables has too many cases.
     #[error("an observation ranges over more than {MAX_CASES} values of property variables")]
     Cases,
 }
 
-/// The greatest absolute value of a bound or constant.
+/// The greatest absolute value of a bound.
 pub(crate) const MAX_NUMBER: i64 = 1_000_000;
 /// The maximum number of combinations of property variable values that an observation may range over.
 pub(crate) const MAX_CASES: u64 = 4_096;
@@ -77,20 +80,25 @@ pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
         }));
     }
     let writer = Writer { system, names: &names, labels, values: Values::new(system) };
-    writer.check()?;
+    writer.check_ranges()?;
+    arithmetic::check(&writer, &chosen)?;
     let observed = Observed::new(&writer, &chosen)?;
     let mut text = String::from("MODULE main\n");
     writer.declare(&chosen, &mut text);
     writer.define(&mut text);
-    writer.steps(&observed, &mut text);
-    let faults = writer.faults();
+    let fault = any(&writer.faults());
+    let may_fault = fault != FALSE;
+    writer.steps(&observed, may_fault, &mut text);
     text += &format!("INVARSPEC NAME no_fault := !{};\n", Names::FAULT);
-    text += &format!("DEFINE {} := {};\n", Names::FAULT, any(&faults));
+    text += &format!("DEFINE {} := {fault};\n", Names::FAULT);
     let local = |id, local| writer.local(id, local);
     let written = Specs { names: &names, local: &local };
     for (position, spec) in chosen {
         text += &format!("-- {}\n", paramcheck_text::comment::brief_line(&spec.text));
-        let formula = written.formula(position, &spec.formula);
+        let mut formula = written.formula(position, &spec.formula);
+        if may_fault {
+            formula = format!("({formula}) & (G !{})", Names::FAULT);
+        }
         text += &format!("LTLSPEC NAME {} := {formula};\n", Names::spec(position));
     }
     Ok(text)
@@ -129,28 +137,16 @@ impl<'a> View<'a> {
 }
 
 impl Writer<'_> {
-    /// Checks that the whole system can be translated.
-    fn check(&self) -> Result<(), NotWritten> {
+    /// Checks that NuSMV can list the values of every local.
+    fn check_ranges(&self) -> Result<(), NotWritten> {
         for (id, instance) in self.system.instances.enumerate() {
             let agent = self.system.agent_of(id);
             for local in &agent.locals {
                 let Some((low, high)) = self.system.bounds(local.ty) else {
                     return Err(NotWritten::Unbounded(format!("{}.{}", instance.name, local.name)));
                 };
-                numbers(&[low, high])?;
-            }
-            check_term(&agent.init)?;
-            check_term(&instance.init)?;
-            check_term(&agent.receive_guard)?;
-            agent.relabels.iter().flatten().try_for_each(check_term)?;
-            for command in &agent.commands {
-                check_term(&command.guard)?;
-                command.values().try_for_each(check_term)?;
-                match &command.action {
-                    Action::Send { channel, to } => [channel, to].into_iter().try_for_each(check_term)?,
-                    Action::Receive { channel } => check_term(channel)?,
-                    Action::GetFrom(term) | Action::GetBy(term) => check_term(term)?,
-                    Action::Supply { .. } => {}
+                if low < -MAX_NUMBER || high > MAX_NUMBER {
+                    return Err(NotWritten::Number);
                 }
             }
         }
@@ -307,30 +303,4 @@ impl Writer<'_> {
 /// Whether a command needs a message variable that another one does not send.
 fn lacks(command: &Command, sent: &Command) -> bool {
     command.needs().any(|id| sent.data.iter().all(|(variable, _)| *variable != id))
-}
-
-fn numbers(numbers: &[i64]) -> Result<(), NotWritten> {
-    let is_small = |number: &i64| number.unsigned_abs() <= MAX_NUMBER.unsigned_abs();
-    if numbers.iter().all(is_small) { Ok(()) } else { Err(NotWritten::Number) }
-}
-
-/// Checks that NuSMV can compute a term. The recursion is bounded by the height of terms.
-fn check_term<A>(term: &Term<A>) -> Result<(), NotWritten> {
-    match term {
-        Term::Constant(value) => numbers(&[*value]),
-        Term::Atom(_) => Ok(()),
-        Term::Not(inner) | Term::Negative(inner) => check_term(inner),
-        Term::All(parts) | Term::Any(parts) => parts.iter().try_for_each(check_term),
-        Term::Compute(Arithmetic::Divide, left, right) => match right.as_ref() {
-            Term::Constant(value) if *value != 0 => check_term(left),
-            _ => Err(NotWritten::Division),
-        },
-        Term::Implies(left, right)
-        | Term::Iff(left, right)
-        | Term::Compare(_, left, right)
-        | Term::Compute(_, left, right) => {
-            check_term(left)?;
-            check_term(right)
-        }
-    }
 }

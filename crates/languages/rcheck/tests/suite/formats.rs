@@ -111,7 +111,9 @@ fn features_that_nusmv_lacks_are_rejected() {
     };
     let rejected = |local, guard| smv(&system(&text(local, guard)), &[0]).unwrap_err();
     assert_eq!(rejected("int", "true"), NotWritten::Unbounded("a.x".to_owned()));
-    assert_eq!(rejected("0..3", "x / y = 1"), NotWritten::Division);
-    assert_eq!(rejected("0..3", "x + 2000000 > y"), NotWritten::Number);
+    assert_eq!(rejected("0..3", "x / (y - 1) = 1"), NotWritten::Division);
+    assert_eq!(rejected("0..2000000", "true"), NotWritten::Number);
+    assert_eq!(rejected("0..3", "x + 2147483647 > y"), NotWritten::Overflow);
+    assert_eq!(rejected("0..3", "(x * 65536 * 65536) / 65536 > y"), NotWritten::Overflow);
     assert!(smv(&system(&text("0..3", "y / 2 = 0 & x = 1")), &[0]).is_ok());
 }

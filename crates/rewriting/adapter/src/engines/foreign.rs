@@ -150,6 +150,7 @@ impl Foreign<'_> {
                 name,
                 integers: Integers::Bounded,
                 max_steps: self.options.max_steps,
+                faults: paramcheck_checker::Faults::Separate,
             };
             let finding = run(
                 &self.verifier,

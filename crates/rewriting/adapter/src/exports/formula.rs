@@ -52,8 +52,11 @@ pub(crate) fn emit(
         };
         no_formula(reason.to_string(), help)
     })?;
-    let definition =
-        if property.formula == error.name { String::new() } else { format!(" = {}", error_text(property)) };
+    let definition = if property.formula == property.name {
+        String::new()
+    } else {
+        format!(" = {}", error_text(property))
+    };
     let heading = format!(
         "model:       {}, system {}\n\
          error:       {}{definition}\n\

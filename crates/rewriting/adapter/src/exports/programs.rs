@@ -5,7 +5,7 @@ use itertools::Itertools;
 use paramcheck_backends::writers::{Legend, promela, smv};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Integers, Request, export};
+use paramcheck_checker::{Faults, Integers, Request, export};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
 use paramcheck_program::Structure;
@@ -89,8 +89,8 @@ pub(super) fn emit(
         of_tree(system, instance.net.tree()),
         print_term(system, &unfolded.tree)
     );
-    if omits_fault(model, format, about) {
-        notes += export::FAULT_CAVEAT;
+    if export::is_program(format) && model.protocol.has_value_sorts() {
+        notes += &format!("caution:   any verdict is only about the runs within `--bound {bounds}`\n");
     }
     if let Some(id) = temporal(model, format, about) {
         let (mut structure, query) = with_automaton(model, instance, id, budget)?;
@@ -122,7 +122,7 @@ pub(super) fn emit(
         return export::lts(&lts, about, budget).map(Vec::from);
     }
 
-    let triples = triples.with_numerals(instance);
+    let triples = triples.with_numerals(instance).with_failing_faults();
     let structure = &triples.structure;
     let translate = |name: &str, violation| {
         foreign::query(instance, &triples, name, violation, budget).map_err(not_built)
@@ -150,13 +150,6 @@ pub(super) fn emit(
     } else {
         export::structure(format, name, structure, about, budget).map(Vec::from)
     }
-}
-
-/// Whether the export is a program that may have runtime errors, but does not check for them.
-fn omits_fault(model: &RewritingModel, format: &str, about: &About<'_>) -> bool {
-    let ids = if about.properties.is_empty() { defaults(model) } else { about.properties.to_vec() };
-    let has_fault = ids.iter().any(|id| model.is_fault(&model.properties[id.index()]));
-    export::is_program(format) && model.can_fault && !has_fault
 }
 
 /// Copies a complete state space, and adds a loop to its root, which lacks the steps to some initial states.
@@ -273,6 +266,7 @@ fn with_automaton(
         name: &property.name,
         integers: Integers::Bounded,
         max_steps: None,
+        faults: Faults::Included,
     };
     let program = paramcheck_checker::commands::program(Box::new(ground), request, budget)?;
     Ok((program.structure, program.query))

@@ -98,6 +98,13 @@ impl Triples {
         }
     }
 
+    /// Lets the written programs fail where some step has a fault.
+    #[must_use]
+    pub fn with_failing_faults(mut self) -> Triples {
+        self.structure.fault = (self.fault != FALSE).then(|| self.fault.clone());
+        self
+    }
+
     /// Translates a condition on slots.
     fn over_variables(&self, condition: Expression) -> Expression {
         match &self.numerals {

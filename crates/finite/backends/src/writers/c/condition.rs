@@ -42,20 +42,43 @@ impl Writer<'_> {
         let _ = write!(text, "\n{}", remark(&what));
         function(text, "int", "holds", &format!("    return {holds};\n"));
 
+        if let Some(fault) = &structure.fault {
+            text.push_str("\n/* the model has a runtime error */");
+            function(text, "int", "runtime_error", &format!("    return {};\n", self.condition(fault)));
+        }
+
         match self.mode {
             Mode::Standalone | Mode::Termination => {}
             Mode::Never => function(text, "int", "violated", "    return holds();\n"),
             Mode::Lasso => self.lasso(text),
         }
         if matches!(self.mode, Mode::Never | Mode::Lasso) && !self.is_step() {
-            let mut body = String::new();
-            if self.mode == Mode::Lasso {
-                body.push_str(&self.assume("!holds()"));
-            }
-            body.push_str("    if (violated()) {\n        reach_error();\n    }\n");
-            function(text, "void", "check", &body);
+            self.check(text);
         }
         Ok(())
+    }
+
+    /// Writes `check`, which runs in every state.
+    fn check(&self, text: &mut String) {
+        let mut body = String::new();
+        let is_error = match (self.mode, &self.program.structure.fault) {
+            (Mode::Lasso, None) => {
+                body.push_str(&self.assume("!holds()"));
+                "violated()"
+            }
+            (Mode::Lasso, Some(_)) => {
+                text.push_str(
+                    "\n/* whether the condition has held; only runtime errors count after that */\n",
+                );
+                text.push_str("static int has_held;\n");
+                body.push_str("    has_held = has_held || holds();\n");
+                "runtime_error() || (!has_held && violated())"
+            }
+            (_, None) => "violated()",
+            (_, Some(_)) => "runtime_error() || violated()",
+        };
+        let _ = writeln!(body, "    if ({is_error}) {{\n        reach_error();\n    }}");
+        function(text, "void", "check", &body);
     }
 
     /// Writes `save` and `violated`, which detect a lasso.

@@ -22,6 +22,29 @@ impl Writer<'_> {
         };
         let save = if self.mode == Mode::Lasso { "        save();\n" } else { "" };
         let body = match (self.mode, self.options.shape) {
+            (Mode::Termination, _) if self.program.structure.fault.is_some() => formatdoc! {"
+                    /* the steps to take after the condition has held, in search of a runtime error */
+                    long long extra_steps = {any};
+                    int has_held = 0;
+
+                    init();
+                {allowed}    while (!runtime_error()) {{
+                        has_held = has_held || holds();
+                        if (has_held) {{
+                            if (extra_steps <= 0 || stuck()) {{
+                                return 0;
+                            }}
+                            extra_steps--;
+                        }} else if (stuck()) {{
+                            break;
+                        }}
+                        next();
+                        step();
+                    }}
+                    for (;;) {{
+                        /* a runtime error, or a run that ends without the condition */
+                    }}
+            ", any = self.any("long long")},
             (Mode::Termination, _) => formatdoc! {"
                     init();
                 {allowed}    while (!holds()) {{

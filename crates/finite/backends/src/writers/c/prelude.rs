@@ -2,39 +2,11 @@
 
 use std::fmt::Write as _;
 
-use indoc::{formatdoc, indoc};
+use indoc::indoc;
 
-use super::{Mode, Shape, Target, Verifier, Writer};
+use super::{Mode, Target, Verifier, Writer};
 
 impl Verifier {
-    fn name(self) -> &'static str {
-        match self {
-            Verifier::Esbmc => "ESBMC",
-            Verifier::Cbmc => "CBMC",
-            Verifier::CpaChecker => "CPAchecker",
-            Verifier::Symbiotic => "Symbiotic",
-        }
-    }
-
-    /// Returns the command lines for reachability and for termination.
-    fn calls(self) -> [&'static str; 2] {
-        match self {
-            Verifier::Esbmc => {
-                ["esbmc FILE --boolector --unwind 20 --no-unwinding-assertions", "esbmc FILE --termination"]
-            }
-            Verifier::Cbmc => {
-                ["cbmc FILE --unwind 20 --no-standard-checks --trace", "(CBMC does not prove termination)"]
-            }
-            Verifier::CpaChecker => [
-                "cpachecker --svcomp26 --spec unreach-call.prp FILE",
-                "cpachecker --svcomp26 --spec termination.prp FILE",
-            ],
-            Verifier::Symbiotic => {
-                ["symbiotic --prp=unreach-call.prp FILE", "symbiotic --prp=termination.prp FILE"]
-            }
-        }
-    }
-
     /// Returns the function that yields a nondeterministic value of a type.
     fn any(self, kind: &str) -> String {
         let short = match kind {
@@ -52,52 +24,6 @@ impl Verifier {
 }
 
 impl Writer<'_> {
-    /// Explains how to run the program and interpret the result.
-    pub(super) fn usage(&self) -> String {
-        let name = &self.program.query.name;
-        let what = match (self.mode, self.options.shape) {
-            (Mode::Standalone, _) => {
-                return indoc! {"
-                    Runs one random schedule and prints it:
-                      gcc -std=c11 -Wall -Wextra -Wpedantic FILE -o prog
-                      ./prog [SEED [STEPS]]
-                    Exits with 1 if the property is violated, and with 0 otherwise.
-                "}
-                .to_owned();
-            }
-            _ if self.invariant.is_some() => {
-                format!(
-                    "If no error is reachable, the listed states are an inductive invariant, and {name} holds."
-                )
-            }
-            (_, Shape::Base(steps)) => {
-                format!("An error is reachable if and only if {name} is violated within {steps} steps.")
-            }
-            (_, Shape::Step(steps)) => format!(
-                "If no error is reached here or in the base case of {steps} steps from the initial \
-                 state, {name} holds."
-            ),
-            (Mode::Termination, Shape::Loop) => {
-                format!("The program always terminates if and only if {name} holds.")
-            }
-            (_, Shape::Loop) => format!("An error is reachable if and only if {name} is violated."),
-        };
-
-        let Target::Verifier(verifier) = self.options.target else { return what };
-        let [reach, end] = verifier.calls();
-        let call = match (self.mode, self.options.shape, verifier) {
-            (Mode::Termination, _, _) => end,
-            (_, Shape::Base(_) | Shape::Step(_), Verifier::Esbmc) => "esbmc FILE --boolector",
-            _ => reach,
-        };
-        let tested = if matches!(verifier, Verifier::Esbmc | Verifier::Cbmc) { "" } else { " (untested)" };
-        formatdoc! {"
-            {what}
-            For {}{tested}:
-              {call}
-        ", verifier.name()}
-    }
-
     pub(super) fn prelude(&self, text: &mut String) {
         let Target::Verifier(verifier) = self.options.target else {
             text.push_str("#include <stdio.h>\n#include <stdlib.h>\n\n");
@@ -108,6 +34,9 @@ impl Writer<'_> {
         let mut kinds = vec!["unsigned"];
         if self.is_step() || self.invariant.is_some() {
             kinds.extend(self.places().iter().chain(&self.memory()).map(|cell| cell.kind));
+        }
+        if self.mode == Mode::Termination && self.program.structure.fault.is_some() {
+            kinds.push("long long");
         }
         kinds.sort_unstable();
         kinds.dedup();

@@ -118,6 +118,13 @@ impl Writer<'_> {
         let show = self.show(text);
         let [show_first, show_next] = ["    ", "        "]
             .map(|indent| if show.is_empty() { String::new() } else { format!("{indent}{show}") });
+        let fault = match self.program.structure.fault {
+            Some(_) => {
+                "        if (runtime_error()) {\n            printf(\"runtime error at step %lu\\n\", number);\n            \
+                 return 1;\n        }\n"
+            }
+            None => "",
+        };
         let unused = if has_query { "" } else { "    (void)holds();\n" };
         text.push_str(&format!(
             "
@@ -151,7 +158,7 @@ int main(int count, char **arguments)
     }}
 {unused}    init();
 {show_first}    for (number = 0;; number++) {{
-{looks}        if (number == steps) {{
+{fault}{looks}        if (number == steps) {{
             printf(\"%lu steps used up\\n\", number);
             return 0;
         }}

@@ -100,7 +100,7 @@ impl Writer<'_> {
             // The copies are unused until a state is saved, and fixing their values saves the solver work.
             parts.extend(copies.iter().map(|cell| cell.is_only(0)));
         }
-        parts.extend(self.flags.iter().flatten().map(|cell| cell.is_only(0)));
+        parts.extend(self.flags.iter().flatten().chain(&self.has_held).map(|cell| cell.is_only(0)));
         Self::clause(cells.iter().copied(), &all_of(&parts), &Self::reach(cells.iter().copied()), text);
     }
 
@@ -188,7 +188,9 @@ impl Writer<'_> {
 
         let save = Cell::boolean("save");
         let mut step = vec!["settled".to_owned(), any_of(&steps)];
-        step.extend(self.avoids()?);
+        if self.has_held.is_none() {
+            step.extend(self.avoids()?);
+        }
         enabled.push("stepping".to_owned());
         if self.agent.is_some() {
             let pass = self.choice.is(structure.triples.len());
@@ -202,6 +204,9 @@ impl Writer<'_> {
 
         let mut moves = Vec::new();
         let mut values = self.next_values(&save, &mut moves);
+        if let (Some(flag), Some(avoids)) = (&self.has_held, self.avoids()?) {
+            values.push(vec![format!("(or {} (and stepping (not {avoids})))", flag.name())]);
+        }
         let outcomes = self.add_cases(&mut values);
         let _ = write!(
             body,
@@ -378,6 +383,7 @@ impl Writer<'_> {
         match (self.avoids()?, &self.saved) {
             (Some(avoids), Some((flag, copies))) => {
                 inner.push(avoids);
+                inner.extend(self.has_held.iter().map(|flag| flag.is(0)));
                 let mut lasso = vec![flag.is(1)];
                 let places = self.places.iter().chain(&self.agent);
                 lasso.extend(places.zip(copies).map(|(place, copy)| place.equals(copy)));
@@ -388,7 +394,11 @@ impl Writer<'_> {
             }
             _ => inner.push(self.holds(self.program.query.demand.condition())?),
         }
-        let _ = write!(body, "{}{}", all_of(&inner), ")".repeat(depth));
+        let mut errors = vec![all_of(&inner)];
+        if let Some(fault) = &self.program.structure.fault {
+            errors.push(all_of(&["settled".to_owned(), self.condition(fault)]));
+        }
+        let _ = write!(body, "{}{}", any_of(&errors), ")".repeat(depth));
 
         // The invariants are proved together with the property. Nothing is trusted, and Spacer is much faster
         // than with a clause per invariant.

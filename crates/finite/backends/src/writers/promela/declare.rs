@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use paramcheck_base::index::Idx;
 use paramcheck_text::comment::{in_block, remark};
 
-use super::{SYNTAX, Writer};
+use super::{SYNTAX, Writer, temporaries};
 
 impl Writer<'_> {
     pub(super) fn declarations(&self, text: &mut String) {
@@ -71,12 +71,8 @@ impl Writer<'_> {
             );
         }
 
-        // Simultaneous assignments need a temporary for each value.
-        let temporary = structure.triples.iter().map(|triple| triple.assignments.len()).max().unwrap_or(0);
-        if temporary > 1 {
-            for number in 0..temporary {
-                let _ = writeln!(text, "int next_value_{number};");
-            }
+        for number in 0..temporaries(structure) {
+            let _ = writeln!(text, "int next_value_{number};");
         }
         text.push('\n');
     }

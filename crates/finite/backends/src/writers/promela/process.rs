@@ -3,26 +3,28 @@
 use std::fmt::Write as _;
 
 use paramcheck_base::index::Idx;
+use paramcheck_program::expression::Assignment;
 use paramcheck_program::notation::Notation;
 use paramcheck_program::triple::Triple;
 use paramcheck_text::comment::remark;
 
+use super::sequence::{MAX_D_STEP, Sequence};
 use super::{STEP, Writer};
 
 impl Writer<'_> {
     pub(super) fn process(&self, text: &mut String) {
         let structure = self.terms.structure();
         let phase = &self.phase;
+        let now = self.now();
         let _ = writeln!(text, "\nactive proctype {}() {{\n  do", self.process);
 
         for (id, triple) in structure.steps() {
             let what = self.terms.plan.words(id, triple);
             let number = id.index();
             let _ = writeln!(text, "  {}", remark(&format!("{number}: {what}")));
-            let now = if self.has_phase { format!("{phase} == 0 && ") } else { String::new() };
-            // A `d_step` would always take the first outcome.
-            let kind = if triple.branches() { "atomic" } else { "d_step" };
-            let _ = write!(text, "  :: {kind} {{ {now}{} -> {}", self.takes(id, triple), self.effect(triple));
+            let effect = self.effect(triple);
+            let guard = self.takes(id, triple);
+            let _ = write!(text, "  :: {} {{ {now}{guard} -> {}", effect.keyword(), effect.text());
 
             if self.terms.plan.needs.did {
                 let _ = write!(text, "{} = {}; ", self.terms.did, self.terms.plan.did_after(triple));
@@ -38,6 +40,10 @@ impl Writer<'_> {
             let _ = writeln!(text, "printf(\"{STEP}{number}: {}\\n\") }}", printable(&what));
         }
 
+        if let Some(fault) = self.terms.fault() {
+            let _ =
+                writeln!(text, "  /* runtime error */\n  :: d_step {{ {now}({fault}) -> assert(false) }}");
+        }
         if self.has_phase {
             self.between(text);
         }
@@ -57,20 +63,7 @@ impl Writer<'_> {
 
         if self.terms.plan.has_choice {
             let _ = writeln!(text, "  /* initial values */\n  :: atomic {{ {phase} == 2 ->");
-            for (id, variable) in structure.variables.enumerate() {
-                let name = &self.terms.variables[id.index()];
-                let is_element = structure.arrays.iter().any(|array| array.position(id).is_some());
-                if is_element && let Some(only) = variable.initial.only() {
-                    let _ = writeln!(text, "       {name} = {only};");
-                }
-                if variable.initial.len() > 1 {
-                    text.push_str("       if");
-                    for value in variable.initial.iter() {
-                        let _ = write!(text, " :: {name} = {value}");
-                    }
-                    text.push_str(" fi;\n");
-                }
-            }
+            text.push_str(&self.initialization().in_atomic());
 
             let mut next = format!("{phase} = 1");
             let mut end = String::new();
@@ -83,89 +76,116 @@ impl Writer<'_> {
             let _ = writeln!(text, "       {next} }}\n{end}");
         }
 
-        let _ =
-            writeln!(text, "  /* start and join triples, then the turn */\n  :: d_step {{ {phase} == 1 ->");
+        let body = self.settling();
+        let _ = writeln!(text, "  /* start and join triples, then the turn */");
+        let _ = writeln!(
+            text,
+            "  :: {} {{ {phase} == 1 ->\n{}       {phase} = 0 }}",
+            body.keyword(),
+            body.text()
+        );
+    }
+
+    /// Returns the statements that set the initial values which the declarations cannot give.
+    fn initialization(&self) -> Sequence {
+        let structure = self.terms.structure();
+        let mut sequence = Sequence::default();
+        for (id, variable) in structure.variables.enumerate() {
+            let name = &self.terms.variables[id.index()];
+            let is_element = structure.arrays.iter().any(|array| array.position(id).is_some());
+            if is_element && let Some(only) = variable.initial.only() {
+                sequence.assign(format!("       {name} = {only};\n"));
+            }
+            if variable.initial.len() > 1 {
+                let mut choice = "       if".to_owned();
+                for value in variable.initial.iter() {
+                    let _ = write!(choice, " :: {name} = {value}");
+                }
+                sequence.push(choice + " fi;\n", variable.initial.len(), false);
+            }
+        }
+        sequence
+    }
+
+    /// Returns the statements that take the start and join triples, and then pass the turn.
+    fn settling(&self) -> Sequence {
+        let mut sequence = Sequence::default();
         for (id, triple) in self.terms.plan.silent() {
-            let what = self.terms.plan.words(id, triple);
+            let what = remark(&format!("{}: {}", id.index(), self.terms.plan.words(id, triple)));
             let guard = self.guard(triple);
-            let _ = writeln!(
-                text,
-                "       if :: {guard} -> {}skip :: else fi;  {}",
-                self.effect(triple),
-                remark(&format!("{}: {what}", id.index())),
+            let effect = self.effect(triple);
+            // Even a short effect ends up directly in an `atomic` if it does not fit into a `d_step` with its `if`.
+            let size = effect.size() + IF_SIZE;
+            let is_plain = effect.is_d_step() && size <= MAX_D_STEP;
+            let body = if is_plain { effect.text() } else { effect.in_atomic() };
+            sequence.push(
+                format!("       if :: {guard} -> {body}skip :: else fi;  {what}\n"),
+                size,
+                is_plain,
             );
         }
 
         if self.terms.plan.takes_turns {
-            let agents = structure.agents.len();
+            let agents = self.terms.structure().agents.len();
+            let turn = &self.terms.turn;
             // Two rounds of passing suffice. If no agent is enabled, the turn ends at the first agent.
             for agent in (0..agents).chain(0..agents) {
                 let next = (agent + 1) % agents;
-                let _ = writeln!(
-                    text,
-                    "       if :: {turn} == {agent} && !{} -> {turn} = {next} :: else fi;",
-                    self.terms.able[agent],
-                    turn = self.terms.turn,
-                );
+                let able = &self.terms.able[agent];
+                let pass =
+                    format!("       if :: {turn} == {agent} && !{able} -> {turn} = {next} :: else fi;\n");
+                sequence.push(pass, IF_SIZE, true);
             }
         }
-        let _ = writeln!(text, "       {phase} = 0 }}");
+        sequence
     }
 
     /// Returns the statements that update counters and variables.
-    fn effect(&self, triple: &Triple) -> String {
-        let mut text = String::new();
+    fn effect(&self, triple: &Triple) -> Sequence {
+        let mut sequence = Sequence::default();
+        let variable = |assignment: &Assignment| &self.terms.variables[assignment.variable.index()];
         match triple.assignments.as_slice() {
             [] => {}
-            [one] => {
-                let _ = write!(
-                    text,
-                    "{} = {}; ",
-                    self.terms.variables[one.variable.index()],
-                    self.terms.number(&one.value)
-                );
-            }
+            [one] => sequence.assign(format!("{} = {}; ", variable(one), self.terms.number(&one.value))),
             several => {
                 for (number, one) in several.iter().enumerate() {
-                    let _ = write!(text, "next_value_{number} = {}; ", self.terms.number(&one.value));
+                    sequence.assign(format!("next_value_{number} = {}; ", self.terms.number(&one.value)));
                 }
                 for (number, one) in several.iter().enumerate() {
-                    let _ = write!(
-                        text,
-                        "{} = next_value_{number}; ",
-                        self.terms.variables[one.variable.index()]
-                    );
+                    sequence.assign(format!("{} = next_value_{number}; ", variable(one)));
                 }
                 // Reset the temporaries, so that they do not distinguish states.
                 for number in 0..several.len() {
-                    let _ = write!(text, "next_value_{number} = 0; ");
+                    sequence.assign(format!("next_value_{number} = 0; "));
                 }
             }
         }
 
         for (counter, location) in &triple.exit {
-            let _ = write!(
-                text,
-                "{} = {}; ",
-                self.terms.counters[*counter],
-                self.terms.location(*counter, *location)
-            );
+            let location = self.terms.location(*counter, *location);
+            sequence.assign(format!("{} = {location}; ", self.terms.counters[*counter]));
         }
 
         for cases in &triple.cases {
             let name = &self.terms.counters[cases.counter];
-            text.push_str("if ");
+            let mut text = "if ".to_owned();
+            let mut size = IF_SIZE;
             for (from, targets) in &cases.targets {
                 for to in targets {
                     let [from, to] = [from, to].map(|location| self.terms.location(cases.counter, *location));
                     let _ = write!(text, ":: {name} == {from} -> {name} = {to} ");
+                    size += 2;
                 }
             }
-            text.push_str(":: else fi; ");
+            let is_deterministic = cases.targets.iter().all(|(_, targets)| targets.len() == 1);
+            sequence.push(text + ":: else fi; ", size, is_deterministic);
         }
-        text
+        sequence
     }
 }
+
+/// The size of an `if` with one short option and `else`.
+const IF_SIZE: usize = 5;
 
 /// The maximum number of characters printed for a step. Spin overflows a buffer on strings of 2,048 bytes.
 const MAX_PRINTED_LETTERS: usize = 400;

@@ -14,24 +14,30 @@ impl Writer<'_> {
             self.fairness(text);
         }
         for (query, name) in self.terms.plan.queries.iter().zip(&self.properties) {
-            let mut holds =
-                self.terms.holds(query.demand.condition(), &|id, triple| self.takes(id, triple))?;
-            if let Some(settled) = self.settled() {
-                holds = format!("{settled} & ({holds})");
-            }
-            let _ = writeln!(text, "\n-- {}", one_line(&query.name));
-            let _ = match query.demand {
-                Demand::Never(_) => writeln!(text, "INVARSPEC NAME {name} := !({holds});"),
-                Demand::Eventually(_) => writeln!(text, "LTLSPEC NAME {name} := F ({holds});"),
-                Demand::Recoverable { is_always: true, .. } => {
-                    writeln!(text, "CTLSPEC NAME {name} := AG EF ({holds});")
-                }
+            let holds = self.terms.holds(query.demand.condition(), &|id, triple| self.takes(id, triple))?;
+            let holds = self.if_settled(holds);
+            let (kind, mut formula, always) = match query.demand {
+                Demand::Never(_) => ("INVARSPEC", format!("!({holds})"), ""),
+                Demand::Eventually(_) => ("LTLSPEC", format!("F ({holds})"), "G "),
+                Demand::Recoverable { is_always: true, .. } => ("CTLSPEC", format!("AG EF ({holds})"), "AG "),
                 Demand::Recoverable { is_always: false, .. } => {
-                    writeln!(text, "CTLSPEC NAME {name} := !E [ !({holds}) U !EF ({holds}) ];")
+                    ("CTLSPEC", format!("!E [ !({holds}) U !EF ({holds}) ]"), "AG ")
                 }
             };
+            if let Some(fault) = self.terms.fault() {
+                formula = format!("({formula}) & {always}!({})", self.if_settled(fault));
+            }
+            let _ = writeln!(text, "\n-- {}\n{kind} NAME {name} := {formula};", one_line(&query.name));
         }
         Ok(())
+    }
+
+    /// Restricts a condition to the states between steps.
+    fn if_settled(&self, condition: String) -> String {
+        match self.settled() {
+            Some(settled) => format!("{settled} & ({condition})"),
+            None => condition,
+        }
     }
 
     /// Returns the condition that no start or join triple is enabled, or `None` if the program has none.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_checker::{Confirmed, Declined, Translation};
+use paramcheck_checker::{Confirmed, Declined, Faults, Translation};
 use paramcheck_interface::PropertyId;
 use paramcheck_program::command::{Commands, Names, Path, SlotName};
 use paramcheck_program::evolution::State;
@@ -35,6 +35,7 @@ struct Translated<'a> {
 pub(super) fn translate<'a>(
     model: &'a LabsModel,
     property: PropertyId,
+    faults: Faults,
     budget: &Budget,
 ) -> Result<Box<dyn Translation + 'a>, Declined> {
     // An automaton would take the messages within a step for steps.
@@ -43,8 +44,11 @@ pub(super) fn translate<'a>(
     }
 
     let goal = model.written(property).map_or(emulation::Goal::Fault, emulation::Goal::Atoms);
-    let program = model.triples(goal, None, budget)?;
+    let program = model.triples(goal, None, faults, budget)?;
     let mut commands = Commands::of_triples(&program.structure, Schedule::Any, budget)?;
+    if let Some(fault) = &program.structure.fault {
+        commands.fault = program.structure.on_slots(fault);
+    }
     let mut labels = Vec::new();
     for (position, command) in commands.commands.iter_mut().enumerate() {
         let Some((label, is_fault)) = program.meaning(TripleId::new(position)) else {

@@ -2,7 +2,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::{
-    Confirmed, Declined, Decoder, Finding, Request, Sequential, needs_all_runs, no_value,
+    Confirmed, Declined, Decoder, Faults, Finding, Request, Sequential, needs_all_runs, no_value,
 };
 use paramcheck_interface::{Bug, PropertyId, Reason, Unknown};
 use paramcheck_program::Structure;
@@ -13,7 +13,7 @@ use super::{commands, fault, with_failing_step};
 use crate::language::load::NoStart;
 use crate::language::{LabsModel, Meaning};
 use crate::program::Unsupported;
-use crate::program::emulation::{AgentProgram, Goal, program};
+use crate::program::emulation::{AgentProgram, Goal, with_faults};
 use crate::semantics::initial::{NoValues, initial_values};
 use crate::semantics::step::Fairness;
 use crate::syntax::model::{Modality, Property, Within};
@@ -45,7 +45,7 @@ pub(super) fn of_property<'a>(
         Meaning::Deadlock => Goal::Deadlock,
         Meaning::Written(written) if needs_automaton(model, written, max_steps) => {
             return paramcheck_checker::commands::program(
-                commands::translate(model, property, budget)?,
+                commands::translate(model, property, request.faults, budget)?,
                 request,
                 budget,
             );
@@ -54,7 +54,9 @@ pub(super) fn of_property<'a>(
     };
 
     let bound = if property == fault() { with_failing_step(max_steps) } else { max_steps };
-    let program = model.triples(goal, bound, budget)?;
+    // The program for runtime errors already fails on them.
+    let faults = if property == fault() { Faults::Separate } else { request.faults };
+    let program = model.triples(goal, bound, faults, budget)?;
     if property == fault() {
         model.check_assumptions(&program, budget)?;
     }
@@ -71,7 +73,7 @@ pub(super) fn of_formulas<'a>(
     let property = request.property.unwrap_or_else(fault);
     let Some(written) = model.written(property) else { return Ok(None) };
     model.find_start(budget)?;
-    let program = model.triples(Goal::Formulas(written), max_steps, budget)?;
+    let program = model.triples(Goal::Formulas(written), max_steps, Faults::Separate, budget)?;
     Ok(Some(Origin { model, program, property, is_about_formulas: true, max_steps }.sequential()))
 }
 
@@ -118,15 +120,16 @@ impl LabsModel {
         &self,
         goal: Goal<'_>,
         max_steps: Option<usize>,
+        faults: Faults,
         budget: &Budget,
     ) -> Result<AgentProgram, Declined> {
-        program(&self.system, &self.source.text, self.rules, goal, max_steps, budget).map_err(|reason| {
-            match reason {
+        with_faults(&self.system, &self.source.text, self.rules, goal, max_steps, faults, budget).map_err(
+            |reason| match reason {
                 Unsupported::Stopped(stop) => stop.into(),
                 Unsupported::Unbounded => needs_all_runs().into(),
                 reason => Declined::unsupported(reason),
-            }
-        })
+            },
+        )
     }
 
     /// Rejects a model that a check rejects for its initial states. Another tool would prove anything about it.
@@ -135,7 +138,7 @@ impl LabsModel {
         if self.system.assumptions.is_empty() {
             return Ok(());
         }
-        match self.triples(Goal::Fault, None, budget) {
+        match self.triples(Goal::Fault, None, Faults::Separate, budget) {
             Ok(program) => self.check_assumptions(&program, budget),
             Err(_) => self.test_assumptions(budget),
         }

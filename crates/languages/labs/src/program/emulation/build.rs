@@ -3,6 +3,7 @@
 use paramcheck_base::bits::ones;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
+use paramcheck_checker::Faults;
 use paramcheck_program::expression::define::Definitions;
 use paramcheck_program::expression::terms::{
     self, FALSE, TRUE, all, and, any, is, known, not, or, plus, variable, within,
@@ -80,13 +81,16 @@ impl Builder<'_, '_> {
             needed: &self.needed,
         };
         let mut compiler = Compiler::new(system, width);
-        let EncodedGoal { mut demand, assigned } = match goal {
+        let EncodedGoal { mut demand, mut assigned } = match goal {
             Goal::Fault => encoder.fault(),
             Goal::Formulas(property) => encoder.formulas(&mut compiler, property)?,
             Goal::Atoms(property) => encoder.atoms(&mut compiler, property)?,
             Goal::Deadlock => encoder.deadlock(),
             Goal::Property(property) => encoder.property(&mut compiler, property)?,
         };
+        if self.needed.faults == Faults::Included {
+            encoder.include_faults(&mut compiler, goal, &mut assigned)?;
+        }
         // The constraint on initial states cannot use definitions, so they are inlined.
         let mut inlined = Definitions::inlined();
         let mut assumption = TRUE;
@@ -300,13 +304,17 @@ impl Builder<'_, '_> {
     ) {
         // A message in the middle of a synchronous step is not a step.
         let is_step = matches!(draft.label, Label::Act(_)) || !self.machine.rules.is_sync;
-        let has_steps_left = if is_step { continues(&self.needed) } else { TRUE };
-        let may = all([not(fault.map_or(FALSE, is_set)), has_steps_left, draft.guard]);
+        let may = |has_steps_left| {
+            let has_steps_left = if is_step { has_steps_left } else { TRUE };
+            all([not(fault.map_or(FALSE, is_set)), has_steps_left, draft.guard.clone()])
+        };
+        let may_succeed = may(continues(&self.needed));
+        let may_fail = may(self.needed.may_fail());
         let structure = &mut self.definitions.structure;
         let mut add = |title, guard, assigned, exit, is_fault| {
             let action = Action::Step(structure.labels.push(title));
             let triple = Triple::new(draft.agent.index() as u32, draft.entry.clone(), action, exit);
-            structure.triples.push(triple.with_data(and(may.clone(), guard), assigned));
+            structure.triples.push(triple.with_data(guard, assigned));
             meanings.push(Some(Meaning { label: draft.label.clone(), is_fault }));
         };
         if draft.alive != FALSE {
@@ -317,12 +325,13 @@ impl Builder<'_, '_> {
                     assigned.push((steps, known(plus(variable(steps), TRUE), 0, most.max(1))));
                 }
             }
-            add(draft.title.clone(), draft.alive, assigned, draft.exit, false);
+            add(draft.title.clone(), and(may_succeed, draft.alive), assigned, draft.exit, false);
         }
         if let Some(fault) = fault
             && draft.fault != FALSE
         {
-            add(format!("{} (fault)", draft.title), draft.fault, vec![(fault, TRUE)], Vec::new(), true);
+            let guard = and(may_fail, draft.fault);
+            add(format!("{} (fault)", draft.title), guard, vec![(fault, TRUE)], Vec::new(), true);
         }
     }
 }

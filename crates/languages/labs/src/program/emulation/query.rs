@@ -1,9 +1,10 @@
 //! Encodes properties as queries, including step bounds and scopes.
 
+use paramcheck_checker::Faults;
 use paramcheck_program::Structure;
 use paramcheck_program::expression::define::Definitions;
 use paramcheck_program::expression::terms::{
-    TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or, variable,
+    FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, not, number, or, variable, within,
 };
 use paramcheck_program::expression::{Expression, Variable, VariableId};
 use paramcheck_program::query::{Condition, Demand};
@@ -53,11 +54,19 @@ pub(super) struct Needed {
     pub(super) seen: Option<VariableId>,
     /// The scope phase before the current state.
     pub(super) scope: Option<VariableId>,
+    /// The step bound as requested.
+    bound: Option<usize>,
+    pub(super) faults: Faults,
 }
 
 impl Needed {
     /// Adds the auxiliary variables to `structure`.
-    pub(super) fn new(goal: Goal<'_>, steps: Option<usize>, structure: &mut Structure) -> Needed {
+    pub(super) fn new(
+        goal: Goal<'_>,
+        steps: Option<usize>,
+        faults: Faults,
+        structure: &mut Structure,
+    ) -> Needed {
         let mut add = |name: &str, greatest: i64| {
             structure.variables.push(Variable::shared(name.to_owned(), (0, greatest), vec![0]))
         };
@@ -68,18 +77,42 @@ impl Needed {
         // to find out.
         let most = most.map(|most| if is_scope || matches!(goal, Goal::Deadlock) { most + 1 } else { most });
         let is_seen = match goal {
-            Goal::Formulas(property) => match property.modality {
-                Modality::Eventually { is_finally } => !is_finally || steps.is_none(),
-                Modality::Fairly => true,
-                _ => false,
-            },
+            Goal::Formulas(property) => is_decided_once_true(property, steps),
             _ => steps.is_some() && matches!(modality, Some(Modality::Eventually { is_finally: false })),
         };
         Needed {
             steps: most.map(|most| (add("steps", most.max(1)), most)),
             seen: is_seen.then(|| add("seen", 1)),
             scope: is_scope.then(|| add("scope", VIOLATED)),
+            bound: steps,
+            faults,
         }
+    }
+
+    /// Returns the condition that the bound allows a step that causes a runtime error. If the program must fail on it,
+    /// such a step may also leave the last state of a run, as in the program for [`Goal::Fault`].
+    pub(super) fn may_fail(&self) -> Expression {
+        match self.faults {
+            Faults::Separate => continues(self),
+            Faults::Included => self.is_within_bound(),
+        }
+    }
+
+    /// Returns the condition that the run so far has at most the requested number of steps.
+    fn is_within_bound(&self) -> Expression {
+        match (self.steps, self.bound) {
+            (Some((steps, _)), Some(bound)) => at_most(variable(steps), number(bound as i64)),
+            _ => TRUE,
+        }
+    }
+}
+
+/// Whether the formula of a property is no longer evaluated after it has held.
+fn is_decided_once_true(property: &Property, steps: Option<usize>) -> bool {
+    match property.modality {
+        Modality::Eventually { is_finally } => !is_finally || steps.is_none(),
+        Modality::Fairly => true,
+        _ => false,
     }
 }
 
@@ -160,6 +193,35 @@ impl GoalEncoder<'_, '_> {
 
         let demand = Demand::Never(Condition::Holds(and(self.is_state.clone(), fails)));
         Ok(EncodedGoal { demand, assigned })
+    }
+
+    /// Lets the program fail on the runtime errors of steps, and of the formulas of `goal`. Adds the assignments that every
+    /// step must make for that to `assigned`.
+    pub(super) fn include_faults(
+        &mut self,
+        compiler: &mut Compiler<'_>,
+        goal: Goal<'_>,
+        assigned: &mut Vec<(VariableId, Expression)>,
+    ) -> Result<(), Unsupported> {
+        let mut in_formula = FALSE;
+        if let Goal::Property(property) | Goal::Atoms(property) = goal {
+            in_formula = any(self.values(compiler, property)?.into_iter().map(|value| value.fault));
+            if in_formula != FALSE && is_decided_once_true(property, self.needed.bound) {
+                let structure = &mut self.definitions.structure;
+                let decided =
+                    structure.variables.push(Variable::shared("decided".to_owned(), (0, 1), vec![0]));
+                structure.invariants.push(within(&variable(decided), (0, 1)));
+                assigned.push((decided, or(is_set(decided), self.truth(compiler, &property.formula)?)));
+                in_formula = and(not(is_set(decided)), in_formula);
+            }
+        }
+
+        if in_formula != FALSE {
+            in_formula = all([self.is_state.clone(), self.needed.is_within_bound(), in_formula]);
+        }
+        let fault = or(self.is_fault.clone(), in_formula);
+        self.definitions.structure.fault = (fault != FALSE).then_some(fault);
+        Ok(())
     }
 
     /// Encodes the absence of deadlocks.

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 
 use super::terms::{FALSE, TRUE, Terms, all, any, not};
-use super::{MAX_CASES, NotWritten, View, Writer, check_term};
+use super::{MAX_CASES, NotWritten, View, Writer};
 use crate::syntax::model::{
     Atom, Command, Expr, InstanceId, MessageAtom, Observation, PropertyId, Spec, Term,
 };
@@ -31,7 +31,6 @@ struct Message<'a> {
 impl<'a> Observed<'a> {
     pub(super) fn new(writer: &'a Writer<'a>, specs: &'a [(usize, &'a Spec)]) -> Result<Self, NotWritten> {
         for observation in specs.iter().flat_map(|(_, spec)| &spec.observations) {
-            check(observation)?;
             // This bounds the number of cases for any send guard. A send guard mentions no `int`.
             if mentions(observation) {
                 let bounds =
@@ -190,19 +189,5 @@ fn mentions(observation: &Observation) -> bool {
         Observation::All(parts) | Observation::Any(parts) => parts.iter().any(mentions),
         Observation::Iff(left, right) => mentions(left) || mentions(right),
         Observation::Addressed { .. } => true,
-    }
-}
-
-/// Checks that NuSMV can compute the terms of an observation.
-fn check(observation: &Observation) -> Result<(), NotWritten> {
-    match observation {
-        Observation::Truth(_) => Ok(()),
-        Observation::Atom(term) => check_term(term),
-        Observation::Not(inner) | Observation::Addressed { body: inner, .. } => check(inner),
-        Observation::All(parts) | Observation::Any(parts) => parts.iter().try_for_each(check),
-        Observation::Iff(left, right) => {
-            check(left)?;
-            check(right)
-        }
     }
 }

@@ -163,8 +163,9 @@ impl Writer<'_> {
         labeled.map(bit).collect()
     }
 
-    /// Writes the steps, and the input variable that selects among them.
-    pub(super) fn steps(&self, observed: &Observed<'_>, text: &mut String) {
+    /// Writes the steps, and the input variable that selects among them. If the system `may_fault`, it also stutters at
+    /// a runtime error.
+    pub(super) fn steps(&self, observed: &Observed<'_>, may_fault: bool, text: &mut String) {
         let mut steps: Vec<Vec<String>> = Vec::new();
         for ((id, position), command, channel, to) in self.sends() {
             let on = self.number(View::of(id), channel);
@@ -203,7 +204,9 @@ impl Writer<'_> {
             steps.push(parts);
         }
 
-        let mut idle = vec![format!("!{}", Names::PROGRESS)];
+        let mut reasons = vec![format!("!{}", Names::PROGRESS)];
+        reasons.extend(may_fault.then(|| Names::FAULT.to_owned()));
+        let mut idle = vec![any(&reasons)];
         idle.extend(self.instances().into_iter().map(|id| self.stays(id)));
         idle.extend(observed.of_nothing());
         steps.push(idle);

@@ -73,7 +73,10 @@ pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> R
         }
         Modality::Eventually { .. } => inevitable(&used, &predicate),
     };
-    Ok(text + &body)
+    // A run ends at a runtime error, which would otherwise hide all later violations.
+    Ok(format!(
+        "{text}(* TRUE means that the property holds, and that no step has a runtime error. *)\n[true* . FAULT] false and\n{body}"
+    ))
 }
 
 /// The values that a formula depends on: the owner and the name of each variable.
