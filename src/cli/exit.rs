@@ -18,7 +18,7 @@ pub enum Exit {
     Violated,
     /// 2: the command line or an input file is invalid.
     InputError,
-    /// 130: SIGINT, SIGTERM or SIGHUP was received.
+    /// 130: SIGINT, SIGTERM, SIGHUP or SIGQUIT was received.
     Interrupted,
     /// 101: an internal check failed. A panic has the same code.
     Bug,

@@ -308,10 +308,11 @@ impl Session {
         }
     }
 
-    /// Whether there is a progress line. It must not mix with JSON output on the same terminal.
+    /// Whether there is a progress line. It needs cursor control, and must not mix with JSON output on the same terminal.
     pub(super) fn shows_progress(&self) -> bool {
         !self.presentation.quiet
             && io::stderr().is_terminal()
+            && std::env::var_os("TERM").is_none_or(|terminal| terminal != "dumb")
             && !(self.is_json() && io::stdout().is_terminal())
     }
 

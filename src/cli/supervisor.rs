@@ -16,6 +16,8 @@ pub(super) mod group;
 pub(super) mod leftovers;
 pub(super) mod memory;
 pub(super) mod progress;
+#[cfg(unix)]
+mod suspension;
 #[cfg(test)]
 mod tests;
 
@@ -82,7 +84,7 @@ struct Signals {
     any: Arc<AtomicBool>,
     /// SIGINT. The supervisor clears this flag so that it can detect a second one.
     ctrl_c: Arc<AtomicBool>,
-    /// SIGTERM or SIGHUP.
+    /// SIGTERM, SIGHUP or SIGQUIT.
     terminate: Arc<AtomicBool>,
 }
 
@@ -146,6 +148,13 @@ fn register_flags() -> io::Result<()> {
     if !ignores_hangup() {
         catch(signal_hook::consts::SIGHUP, terminate)?;
     }
+    #[cfg(unix)]
+    {
+        catch(signal_hook::consts::SIGQUIT, terminate)?;
+        if is_ignored(signal_hook::consts::SIGTSTP) != Some(true) {
+            suspension::catch()?;
+        }
+    }
     catch(SIGINT, ctrl_c)?;
     catch(SIGTERM, terminate)?;
     Ok(())
@@ -154,21 +163,25 @@ fn register_flags() -> io::Result<()> {
 /// Whether this process may have been started with SIGHUP ignored, as by `nohup`.
 #[cfg(unix)]
 fn ignores_hangup() -> bool {
-    // Elsewhere, only `unsafe` code could ask. But `nohup` never leaves standard error on a terminal.
-    let Some(status) = memory::linux_file("/proc/self/status") else {
-        return !io::IsTerminal::is_terminal(&io::stderr());
-    };
-    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let mask = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-    mask.is_some_and(|mask| mask >> (signal_hook::consts::SIGHUP - 1) & 1 == 1)
+    // `nohup` never leaves standard error on a terminal.
+    is_ignored(signal_hook::consts::SIGHUP).unwrap_or_else(|| !io::IsTerminal::is_terminal(&io::stderr()))
 }
 
-/// Whether SIGINT, SIGTERM or SIGHUP was received.
+/// Whether this process ignores a signal. Returns `None` outside Linux, where only `unsafe` code could ask.
+#[cfg(unix)]
+fn is_ignored(signal: i32) -> Option<bool> {
+    let status = memory::linux_file("/proc/self/status")?;
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    let mask = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
+    Some(mask.is_some_and(|mask| mask >> (signal - 1) & 1 == 1))
+}
+
+/// Whether SIGINT, SIGTERM, SIGHUP or SIGQUIT was received.
 pub(super) fn is_interrupted() -> bool {
     SIGNALS.any.load(Ordering::SeqCst)
 }
 
-/// Whether SIGTERM or SIGHUP was received.
+/// Whether SIGTERM, SIGHUP or SIGQUIT was received.
 pub(super) fn is_terminated() -> bool {
     SIGNALS.terminate.load(Ordering::SeqCst)
 }
@@ -395,6 +408,8 @@ fn supervise() {
     // Most commands finish before the first poll.
     thread::sleep(MIN_POLL * 4);
     loop {
+        #[cfg(unix)]
+        suspension::suspend_if_requested();
         let now = Instant::now();
         first_signal = first_signal.or(is_interrupted().then_some(now));
         ctrl_c_count += u32::from(SIGNALS.ctrl_c.swap(false, Ordering::SeqCst));

@@ -34,7 +34,10 @@ pub(crate) fn uri(name: &str) -> String {
 }
 
 fn usual_capabilities() -> Value {
-    json!({ "workspace": { "codeLens": { "refreshSupport": true } } })
+    json!({
+        "workspace": { "codeLens": { "refreshSupport": true } },
+        "textDocument": { "documentSymbol": { "hierarchicalDocumentSymbolSupport": true } },
+    })
 }
 
 impl Editor {

@@ -10,7 +10,7 @@
 //!
 //! Each page is one test, which is in the thorough tier unless the page has the line [`QUICK`]. Every command runs.
 //! The blocks directly below a line [`NEEDS_OTHERS`] form a second test, which is ignored by default. Only they see Z3.
-//! The scratch folder of the page [`UPSTREAM`] also has every upstream model.
+//! In the output, `$PWD` stands for the scratch folder. That of the page [`UPSTREAM`] also has every upstream model.
 //!
 //! `PARAMCHECK_UPDATE=1` rewrites the output on the selected pages wherever it differs.
 
@@ -176,7 +176,9 @@ fn execute(Call { command, needs, .. }: &Call, place: &Path, with_exit_code: boo
         shell.env_remove(variable);
     }
     let output = shell.stdin(Stdio::null()).output_watched().unwrap();
-    let mut lines: Vec<_> = String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect();
+    let absolute = place.canonicalize().unwrap().display().to_string();
+    let printed = String::from_utf8(output.stdout).unwrap().replace(&absolute, "$PWD");
+    let mut lines: Vec<_> = printed.lines().map(str::to_owned).collect();
     if with_exit_code && !output.status.success() {
         lines.push(format!("[exit {}]", output.status.code().unwrap()));
     }

@@ -14,6 +14,8 @@ mod caveats;
 mod cluster;
 mod commands;
 #[cfg(all(feature = "thorough", unix))]
+mod contracts;
+#[cfg(all(feature = "thorough", unix))]
 mod crosscheck;
 mod draw;
 #[cfg(feature = "thorough")]

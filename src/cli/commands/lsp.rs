@@ -7,12 +7,13 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use clap::Args;
-use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, JobKind, serve};
+use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, Ending, JobKind, serve};
 
 use super::api::ATTACHED;
 use super::explain::glossary;
 use crate::cli::command::{Command, Run};
 use crate::cli::error::Error;
+use crate::cli::exit::Exit;
 use crate::cli::options::Limits;
 use crate::cli::session::Session;
 use crate::cli::supervisor::memory;
@@ -66,9 +67,14 @@ impl Run for Server {
             memory_left: || memory_left().unwrap_or(u64::MAX),
             glossary: glossary::define,
         };
-        serve(BufReader::new(io::stdin()), io::stdout(), configuration).map_err(|reason| {
+        let ending = serve(BufReader::new(io::stdin()), io::stdout(), configuration).map_err(|reason| {
             session.console.problem(&format!("the session with the editor failed: {reason}"));
             Error::Reported
-        })
+        })?;
+        if ending == Ending::Abrupt {
+            session.console.problem("the editor sent `exit` before `shutdown`");
+            session.raise(Exit::Violated);
+        }
+        Ok(())
     }
 }

@@ -45,7 +45,12 @@ impl Group {
 
     /// Kills all processes that are still running.
     pub(super) fn kill(&self) {
-        let _ = nix::sys::signal::killpg(self.leader, nix::sys::signal::Signal::SIGKILL);
+        self.send(nix::sys::signal::Signal::SIGKILL);
+    }
+
+    /// Sends a signal to all processes that are still running.
+    pub(super) fn send(&self, signal: nix::sys::signal::Signal) {
+        let _ = nix::sys::signal::killpg(self.leader, signal);
     }
 
     fn members(&self, system: &mut System) -> Vec<Pid> {

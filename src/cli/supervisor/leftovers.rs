@@ -70,10 +70,15 @@ pub(in crate::cli) fn register<T>(
     Ok((resource, Registration(leftover)))
 }
 
+/// Returns all resources. Nothing can be registered or removed while the returned lock is held.
+pub(super) fn freeze() -> MutexGuard<'static, Vec<Arc<Leftover>>> {
+    lock(&ALL)
+}
+
 /// Removes all resources in reverse order of creation, so a child is killed before its folder is deleted.
 /// Nothing can be registered while the returned lock is held.
 pub(in crate::cli) fn remove_all() -> MutexGuard<'static, Vec<Arc<Leftover>>> {
-    let all = lock(&ALL);
+    let all = freeze();
     for leftover in all.iter().rev() {
         leftover.remove();
     }

@@ -41,7 +41,7 @@ pub(super) fn fake(name: &str, script: &str) -> Scratch {
 }
 
 /// Adds an executable shell script to `folder`.
-fn add_fake(folder: &Scratch, name: &str, script: &str) {
+pub(super) fn add_fake(folder: &Scratch, name: &str, script: &str) {
     let path = folder.path().join(name);
     fs::write(&path, format!("#!/bin/sh\n{script}\n")).unwrap();
     fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
@@ -174,7 +174,7 @@ fn no_child_process_survives() {
 /// handling inherited from the test runner.
 fn start_endless(folder: &Path) -> Process {
     let child = Command::new("env")
-        .args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")])
+        .args(["--default-signal=HUP,INT,TERM,QUIT,TSTP", env!("CARGO_BIN_EXE_paramcheck")])
         .args(["check", TWO_PHASE, "--engine", "nusmv", "--json"])
         .env("PARAMCHECK_TOOLS", folder)
         .env("TMPDIR", folder)
@@ -197,7 +197,9 @@ fn send(signal: &str, child: &Process) {
 /// After any termination signal, or several at once, the tools end and no files remain.
 #[test]
 fn signals_end_tools_too() {
-    for signals in [&["-INT"][..], &["-TERM"], &["-HUP"], &["-TERM", "-HUP", "-TERM"], &["-HUP", "-HUP"]] {
+    for signals in
+        [&["-INT"][..], &["-TERM"], &["-HUP"], &["-QUIT"], &["-TERM", "-HUP", "-TERM"], &["-HUP", "-HUP"]]
+    {
         let folder = fake("NuSMV", ENDLESS);
         let mut child = start_endless(folder.path());
         for signal in signals {
@@ -212,6 +214,30 @@ fn signals_end_tools_too() {
         left.retain(|name| name != "begun");
         assert_eq!(left, Vec::<String>::new(), "{signals:?}");
     }
+}
+
+#[test]
+#[cfg(target_os = "linux")] // it reads the state of processes in `/proc`
+fn tools_are_suspended_and_continued_with_the_program() {
+    let folder = fake("NuSMV", &format!("trap '' TSTP; {ENDLESS}"));
+    let mut child = start_endless(folder.path());
+    let tools = fs::read_to_string(folder.path().join("begun")).unwrap();
+    let own = child.id().to_string();
+    for (signal, is_stopped) in [("-TSTP", true), ("-CONT", false), ("-TSTP", true), ("-CONT", false)] {
+        send(signal, &child);
+        // The shell of the tool may be waiting for a child that was stopped before it could start.
+        for pid in tools.split_whitespace().skip(1).chain([own.as_str()]) {
+            let begin = Instant::now();
+            while fs::read_to_string(format!("/proc/{pid}/stat")).unwrap().contains(") T ") != is_stopped {
+                assert!(begin.elapsed() < Duration::from_secs(60), "{signal} does not reach {pid}");
+                std::thread::sleep(Duration::from_millis(5));
+            }
+        }
+    }
+
+    send("-TERM", &child);
+    assert_eq!(child.wait().unwrap().code(), Some(130));
+    tools.split_whitespace().for_each(wait_until_gone);
 }
 
 #[test]
@@ -262,7 +288,7 @@ fn contradictions_are_bugs() {
         assert!(text.contains(part), "{part}: {text}");
     }
     // The report describes the exit status of each tool in words, and has no trailing spaces.
-    assert!(text.contains("NuSMV -source commands: exit code 0, standard output\n"), "{text}");
+    assert!(text.contains("NuSMV -s -source commands: exit code 0, standard output\n"), "{text}");
     assert!(!text.contains("Some(") && !text.lines().any(|line| line.ends_with(' ')), "{text}");
 }
 

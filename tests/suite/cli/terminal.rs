@@ -74,6 +74,25 @@ fn a_long_run_of_a_debug_build_names_the_fast_program_once() {
 }
 
 #[test]
+fn a_dumb_terminal_gets_no_control_sequences() {
+    let Pseudoterminal { mut controller, terminal } = pseudoterminal(80);
+    // The verifier runs for long enough that any other terminal would get a progress line.
+    let tools = super::backends::fake("NuSMV", "sleep 2");
+    let mut child = command(&["examples/ccs/2pc.ccs", "-p", "deadlock", "--engine", "nusmv"])
+        .env("PARAMCHECK_TOOLS", tools.path())
+        .env("TERM", "dumb")
+        .stdout(terminal.try_clone().unwrap())
+        .stderr(terminal)
+        .spawn_watched()
+        .unwrap();
+    let mut output = Vec::new();
+    let _ = controller.read_to_end(&mut output);
+    child.wait().unwrap();
+    let output = String::from_utf8(output).unwrap();
+    assert!(output.contains("unknown") && !output.contains('\x1b'), "{output:?}");
+}
+
+#[test]
 fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
     // The property is true but has no proof, so the run lasts until it is ended.
     let Pseudoterminal { controller, terminal } = pseudoterminal(80);

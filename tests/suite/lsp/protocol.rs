@@ -11,6 +11,7 @@ fn the_order_of_messages_matters() {
     let mut editor = Editor::silent(&[]);
     let early = editor.request("textDocument/hover", json!({})).unwrap_err();
     assert_eq!(early["code"], -32002);
+    assert_eq!(editor.request("shutdown", Value::Null).unwrap_err()["code"], -32002);
     let wrong = editor.request("initialize", json!({ "capabilities": 3 })).unwrap_err();
     assert_eq!(wrong["code"], -32602);
     let result = editor.request("initialize", json!({ "capabilities": {} })).unwrap();
@@ -24,10 +25,10 @@ fn the_order_of_messages_matters() {
 }
 
 #[test]
-fn the_exit_code_is_2_without_shutdown() {
+fn the_exit_code_reports_a_missing_shutdown() {
     let mut editor = Editor::start(&[]);
     editor.notify("exit", Value::Null);
-    assert_eq!(editor.code(), Some(2));
+    assert_eq!(editor.code(), Some(1));
     let mut editor = Editor::start(&[]);
     editor.hang_up();
     assert_eq!(editor.code(), Some(2));
@@ -38,6 +39,68 @@ fn the_exit_code_is_2_without_shutdown() {
         editor.hang_up();
         assert_eq!(editor.code(), Some(2), "{bytes}");
     }
+}
+
+#[test]
+fn a_body_that_is_no_message_gets_an_error() {
+    let mut editor = Editor::start(&[]);
+    for (body, code) in [("{\n", -32700), ("", -32700), ("[]", -32600), ("3", -32600)] {
+        editor.raw(format!("Content-Length: {}\r\n\r\n{body}", body.len()).as_bytes());
+        let reply = editor.next();
+        assert_eq!((reply.get("id"), &reply["error"]["code"]), (Some(&Value::Null), &json!(code)), "{body}");
+    }
+    editor.end();
+}
+
+#[test]
+fn unused_parameters_may_have_any_value() {
+    let mut editor = Editor::silent(&[]);
+    let capabilities = json!({
+        "general": { "positionEncodings": ["utf-64", "utf-8"] },
+        "workspace": { "workspaceEdit": { "resourceOperations": ["copy"] } },
+    });
+    let parameters =
+        json!({ "rootUri": "file:///models [old]", "trace": "compact", "capabilities": capabilities });
+    let result = editor.request("initialize", parameters).unwrap();
+    assert_eq!(result["capabilities"]["positionEncoding"], "utf-8");
+    editor.end();
+}
+
+#[test]
+fn a_uri_is_returned_as_it_was_sent() {
+    let mut editor = Editor::start(&[]);
+    let model = "P = a.P; P = b.P; system P;";
+    for name in ["[old]/m.ccs", "a|b.ccs", "größe.ccs", "two words.ccs", "%5Bold%5D/m.ccs", "m.ccs?at=a/b"]
+    {
+        let found = editor.open(name, model);
+        assert_eq!(found[0]["relatedInformation"][0]["location"]["uri"], uri(name), "{found:?}");
+
+        editor.change(name, json!([{ "text": "P = a.P; system P;" }]));
+        assert_eq!(editor.diagnostics(name), Vec::<Value>::new());
+        for method in ["textDocument/definition", "textDocument/references"] {
+            assert_eq!(editor.at(method, name, (0, 6)).unwrap()[0]["uri"], uri(name));
+        }
+        let position = json!({ "line": 0, "character": 6 });
+        let rename = json!({ "textDocument": { "uri": uri(name) }, "position": position, "newName": "Q" });
+        assert!(editor.request("textDocument/rename", rename).unwrap()["changes"][uri(name)].is_array());
+
+        editor.close(name);
+        assert_eq!(editor.about("textDocument/documentSymbol", name), Value::Null);
+    }
+    editor.end();
+}
+
+#[test]
+fn an_outline_is_flat_unless_the_editor_supports_trees() {
+    let mut editor = Editor::with(&[], &json!({}));
+    editor.open("m.rws", "component P { states a; init a; var on: bool = false; } system many P;");
+    let symbols = editor.about("textDocument/documentSymbol", "m.rws");
+    let symbols = symbols.as_array().unwrap();
+    for symbol in symbols {
+        assert!(symbol.get("children").is_none() && symbol["location"]["uri"] == uri("m.rws"), "{symbol}");
+    }
+    assert!(symbols.iter().any(|symbol| symbol["containerName"] == "P"), "{symbols:?}");
+    editor.end();
 }
 
 #[test]
@@ -154,7 +217,6 @@ fn an_unreadable_stream_is_reported() {
         b"Content-Len",
         b"Content-Length: 1125899906842624\r\n\r\n{}",
         b"Content-Length: 100\r\n\r\n{}",
-        b"Content-Length: 2\r\n\r\n{\n",
         b"",
     ] {
         let run = super::super::cli::run_with(&["lsp"], bytes);

@@ -57,6 +57,8 @@ pub fn said_within(
         let mut arguments = job.arguments;
         // The programs use no C library, and ESBMC spends most of a short run on reading it.
         arguments.extend((tool == "esbmc").then(|| "--no-library".to_owned()));
+        // A session has an empty home folder, so there is no `.nusmvrc` to skip, and the option needs no records of its own.
+        arguments.retain(|argument| tool != "NuSMV" || argument != "-s");
         let Some(output) = session.run(&tool, &arguments) else {
             return (BackendResult::Unknown(Unknown::Stopped(Stop::Time)), done);
         };

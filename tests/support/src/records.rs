@@ -76,10 +76,12 @@ fn spin_line(line: &str) -> Option<&str> {
 
 /// Keeps the result and the state count of a verifier that Spin generated.
 fn pan_line(line: &str) -> Option<&str> {
-    const MARKERS: [&str; 6] = [
+    const MARKERS: [&str; 8] = [
         "Full statespace search for:",
         "Search not completed",
         "max search depth too small",
+        "pan: out of memory",
+        "pan: reached -DMEMLIM bound",
         "pan: wrote ",
         "pan: elapsed time ",
         " states, stored",

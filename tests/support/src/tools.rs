@@ -169,6 +169,7 @@ impl Session<'_> {
         let path = if tool.starts_with("./") { PathBuf::from(tool) } else { path_of(tool) };
         let mut shell = program("sh");
         shell.args(["-c", &script, "sh"]).arg(path).args(arguments).current_dir(self.folder.path());
+        shell.env("HOME", self.folder.path());
         let output = shell.stdin(Stdio::null()).output_watched().unwrap();
         let [stdout, stderr] =
             [output.stdout, output.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());

@@ -228,7 +228,10 @@ impl External<'_> {
             Ok(backend::BackendResult::Violated(Some(run))) => {
                 let replayed = replay(program, &run, &budget.for_evidence()).map_err(not_replayed);
                 match replayed.and_then(|run| confirm(&run)) {
-                    Ok(violation) => Finding::violated(violation),
+                    Ok(violation) => {
+                        let remarks = Vec::from_iter(log.remark.map(str::to_owned));
+                        Finding { remarks, ..Finding::violated(violation) }
+                    }
                     Err(Failure::Stopped(stop)) => Finding::unknown(stop),
                     Err(Failure::Bug(Bug { message, .. }) | Failure::Input(Diagnostic { message, .. })) => {
                         failed(format!(
@@ -265,7 +268,10 @@ impl External<'_> {
         let mut done: Vec<Output> = Vec::new();
         loop {
             let job = match self.backend.next(program, &done, budget) {
-                Next::Done(result) => return Ok(result),
+                Next::Done(result) => {
+                    log.remark = self.backend.remark(program, &done);
+                    return Ok(result);
+                }
                 Next::Run(_) if done.len() as u64 >= self.max_jobs => {
                     return Err(HostError::Stopped(Stop::Work));
                 }
@@ -317,6 +323,8 @@ fn unknown(title: &str, why: backend::Unknown) -> Unknown {
 struct Log {
     /// The peak memory of its processes in bytes, if the system reports it.
     memory: Option<u64>,
+    /// The back end's remark on a counterexample.
+    remark: Option<&'static str>,
     /// The files, commands and outputs, for a bug report.
     transcript: String,
 }

@@ -1,13 +1,14 @@
 //! Converts diagnostics to LSP types. Secondary labels become related information.
 
 use itertools::Itertools;
-use lsp_types::{Command, DiagnosticRelatedInformation, DiagnosticSeverity, NumberOrString, Range};
+use lsp_types::{Command, DiagnosticSeverity, NumberOrString, Range};
 use paramcheck_driver::codes::explanation;
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use serde_json::json;
 
 use crate::analysis::primary_span;
 use crate::document::Document;
+use crate::messages::{Published, Related};
 
 /// The command that returns the explanation of a diagnostic code.
 pub(crate) const EXPLAIN: &str = "paramcheck.explain";
@@ -15,7 +16,7 @@ pub(crate) const EXPLAIN: &str = "paramcheck.explain";
 const MAX_PUBLISHED: usize = 1_000;
 
 /// Returns the diagnostics to publish for a document. If there are too many, errors take priority.
-pub(crate) fn diagnostics(document: &Document) -> Vec<lsp_types::Diagnostic> {
+pub(crate) fn diagnostics(document: &Document) -> Vec<Published> {
     let analysis = document.analysis();
     let mut all = Vec::from_iter(&analysis.diagnostics);
     if all.len() > MAX_PUBLISHED {
@@ -49,11 +50,11 @@ pub(crate) fn explanations(document: &Document, range: Range) -> Vec<Command> {
         .collect()
 }
 
-fn convert(diagnostic: &Diagnostic, document: &Document) -> lsp_types::Diagnostic {
+fn convert(diagnostic: &Diagnostic, document: &Document) -> Published {
     let mut labels = diagnostic.labels.iter();
     let first = labels.next();
-    let related: Vec<DiagnosticRelatedInformation> = labels
-        .map(|label| DiagnosticRelatedInformation {
+    let related: Vec<Related> = labels
+        .map(|label| Related {
             location: document.location(label.span),
             message: if label.text.is_empty() { "here".to_owned() } else { label.text.clone() },
         })
@@ -68,7 +69,7 @@ fn convert(diagnostic: &Diagnostic, document: &Document) -> lsp_types::Diagnosti
         message.push_str("\nhelp: ");
         message.push_str(help);
     }
-    lsp_types::Diagnostic {
+    let diagnostic = lsp_types::Diagnostic {
         range: document.range(primary_span(diagnostic)),
         severity: Some(match diagnostic.code.severity {
             Severity::Error => DiagnosticSeverity::ERROR,
@@ -77,8 +78,8 @@ fn convert(diagnostic: &Diagnostic, document: &Document) -> lsp_types::Diagnosti
         code: Some(NumberOrString::String(diagnostic.code.id.to_owned())),
         source: Some("paramcheck".to_owned()),
         message,
-        related_information: Some(related).filter(|related| !related.is_empty()),
         data: Some(json!({ "explanation": explanation(diagnostic.code).trim() })),
         ..lsp_types::Diagnostic::default()
-    }
+    };
+    Published { diagnostic, related_information: related }
 }

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
+use lsp_types::{Position, Range, TextDocumentContentChangeEvent, TextEdit};
 use paramcheck_base::limits::Stop;
 use paramcheck_driver::matches_extension;
 use paramcheck_interface::Language;
@@ -12,11 +12,12 @@ use paramcheck_text::source::{SourceFile, Span};
 use crate::Configuration;
 use crate::analysis::{Analysis, MAX_DOCUMENT_BYTES};
 use crate::job::{self, JobError};
+use crate::messages::{Item, Location, file_name};
 use crate::positions::{Encoding, Lines};
 
 /// An open document.
 pub(crate) struct Document {
-    pub(crate) uri: Uri,
+    pub(crate) uri: String,
     pub(crate) language: &'static dyn Language,
     pub(crate) version: i32,
     pub(crate) source: Arc<SourceFile>,
@@ -50,12 +51,8 @@ impl Allowance {
 
 impl Document {
     /// Opens a document. Returns `None` if its language is not supported.
-    pub(crate) fn open(
-        item: TextDocumentItem,
-        encoding: Encoding,
-        configuration: &Configuration,
-    ) -> Option<Self> {
-        let name = item.uri.path().as_str().rsplit('/').next().unwrap_or_default();
+    pub(crate) fn open(item: Item, encoding: Encoding, configuration: &Configuration) -> Option<Self> {
+        let name = file_name(&item.uri);
         let mut document = Document {
             language: language_of(configuration.languages, &item.language_id, name)?,
             version: item.version,
@@ -134,7 +131,7 @@ impl Document {
     /// Returns the allowance for a new response: half of the server's free memory, but at least 6 MiB.
     pub(crate) fn allowance(&self) -> Allowance {
         let bytes = ((self.configuration.memory_left)() / 2).max(6 << 20);
-        Allowance { bytes, uri_bytes: self.uri.as_str().len() }
+        Allowance { bytes, uri_bytes: self.uri.len() }
     }
 
     /// Converts an LSP position to a byte offset.

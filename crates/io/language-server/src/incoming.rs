@@ -5,16 +5,24 @@
 
 use std::io::{self, BufRead, Read};
 
-use lsp_server::Message;
+use lsp_server::{ErrorCode, Message};
+use serde_json::Value;
 
 /// The length of an escape `\uXXXX` in JSON.
 const ESCAPE_BYTES: usize = 6;
 
-/// Reads the next message, and skips any body that is not one. Returns `None` at the end of the input.
+/// A body that the editor has sent.
+pub(crate) enum Incoming {
+    Message(Message),
+    /// It is not a message, for this reason.
+    Invalid(ErrorCode, String),
+}
+
+/// Reads the next body, and skips malformed responses. Returns `None` at the end of the input.
 ///
 /// # Errors
 /// The stream is unreadable, or the end of a body cannot be found.
-pub(crate) fn read_message(input: &mut impl BufRead) -> io::Result<Option<Message>> {
+pub(crate) fn read_message(input: &mut impl BufRead) -> io::Result<Option<Incoming>> {
     while let Some(length) = read_header(input)? {
         let mut body = Vec::new();
         input.take(length).read_to_end(&mut body)?;
@@ -23,8 +31,18 @@ pub(crate) fn read_message(input: &mut impl BufRead) -> io::Result<Option<Messag
         }
 
         replace_lone_surrogates(&mut body);
-        if let Ok(message) = serde_json::from_str(&String::from_utf8_lossy(&body)) {
-            return Ok(Some(message));
+        let text = String::from_utf8_lossy(&body);
+        if let Ok(message) = serde_json::from_str(&text) {
+            return Ok(Some(Incoming::Message(message)));
+        }
+        match serde_json::from_str::<Value>(&text) {
+            Err(error) => return Ok(Some(Incoming::Invalid(ErrorCode::ParseError, error.to_string()))),
+            // Replying to an error could start an endless exchange of errors.
+            Ok(value) if value.get("error").is_some() || value.get("result").is_some() => {}
+            Ok(_) => {
+                let reason = "the body is neither a request nor a notification".to_owned();
+                return Ok(Some(Incoming::Invalid(ErrorCode::InvalidRequest, reason)));
+            }
         }
     }
     Ok(None)
@@ -93,7 +111,8 @@ mod tests {
             let body = [br#"{"method":""#, sent, br#""}"#].concat();
             let stream = [format!("Content-Length: {}\r\n\r\n", body.len()).into_bytes(), body].concat();
 
-            let Ok(Some(Message::Notification(read))) = read_message(&mut &stream[..]) else {
+            let Ok(Some(Incoming::Message(Message::Notification(read)))) = read_message(&mut &stream[..])
+            else {
                 panic!("{expected} was not read")
             };
             assert_eq!(read.method, expected);

@@ -2,7 +2,7 @@
 //! checked only on request first has a command that requests it.
 
 use itertools::Itertools;
-use lsp_types::{CodeLens, Command, Location, Range};
+use lsp_types::{CodeLens, Command, Range};
 use paramcheck_interface::Verdict;
 use paramcheck_text::source::Span;
 use serde::Serialize;
@@ -11,6 +11,7 @@ use serde_json::json;
 use crate::analysis::{Anchor, SAMPLE_VALUES};
 use crate::document::{Allowance, Document};
 use crate::job::Report;
+use crate::messages::Location;
 use crate::worker::Reports;
 
 /// The command that shows a result. An editor that does not implement it gets the text from the server.

@@ -11,7 +11,7 @@
 //! # Example
 //!
 //! ```
-//! use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, serve};
+//! use paramcheck_language_server::{Configuration, DEFAULT_TIME_LIMIT, Ending, serve};
 //!
 //! let configuration = Configuration {
 //!     languages: &[],
@@ -21,9 +21,10 @@
 //!     glossary: |_term| None,
 //! };
 //! let message = |text: &str| format!("Content-Length: {}\r\n\r\n{text}", text.len());
-//! let input = message(r#"{"jsonrpc":"2.0","id":1,"method":"shutdown"}"#)
+//! let input = message(r#"{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"capabilities":{}}}"#)
+//!     + &message(r#"{"jsonrpc":"2.0","id":2,"method":"shutdown"}"#)
 //!     + &message(r#"{"jsonrpc":"2.0","method":"exit"}"#);
-//! assert_eq!(serve(std::io::Cursor::new(input), std::io::sink(), configuration), Ok(()));
+//! assert_eq!(serve(std::io::Cursor::new(input), std::io::sink(), configuration), Ok(Ending::Orderly));
 //! ```
 
 mod analysis;
@@ -33,6 +34,7 @@ mod hover;
 mod incoming;
 mod job;
 mod lenses;
+mod messages;
 mod navigation;
 mod outgoing;
 mod positions;
@@ -47,7 +49,7 @@ use std::time::Duration;
 pub use analysis::analyze_and_format;
 pub use job::JobKind;
 use paramcheck_interface::Language;
-pub use server::serve;
+pub use server::{Ending, serve};
 
 /// The default value of [`Configuration::time_limit`].
 pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(5);

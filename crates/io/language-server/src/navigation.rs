@@ -2,13 +2,13 @@
 
 use itertools::Itertools;
 use lsp_types::{
-    CompletionItem, CompletionItemKind, DocumentHighlight, DocumentHighlightKind, DocumentSymbol, Location,
-    SymbolKind,
+    CompletionItem, CompletionItemKind, DocumentHighlight, DocumentHighlightKind, DocumentSymbol, SymbolKind,
 };
 use paramcheck_interface::editor::{Category, Completion, Occurrence};
 use paramcheck_text::source::Span;
 
 use crate::document::Document;
+use crate::messages::{FlatSymbol, Location};
 
 /// Returns all occurrences of the symbols that the name at `offset` denotes, in text order.
 fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occurrence> {
@@ -102,6 +102,27 @@ pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
         }
     }
     outline
+}
+
+/// Returns the declarations of [`outline`] as a list, in which each names its parent.
+pub(crate) fn flat_outline(document: &Document) -> Vec<FlatSymbol> {
+    let mut symbols = Vec::new();
+    let mut allowance = document.allowance();
+    for outer in &outline(document) {
+        let children = outer.children.iter().flatten().map(|child| (child, Some(&outer.name)));
+        for (symbol, parent) in [(outer, None)].into_iter().chain(children) {
+            if !allowance.admits(1, symbol.name.len() + parent.map_or(0, String::len)) {
+                return symbols;
+            }
+            symbols.push(FlatSymbol {
+                name: symbol.name.clone(),
+                kind: symbol.kind,
+                location: Location { uri: document.uri.clone(), range: symbol.range },
+                container_name: parent.cloned(),
+            });
+        }
+    }
+    symbols
 }
 
 /// Returns the completions at `offset`. The editor filters them by the prefix that the user has typed.

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::sync::{Mutex, PoisonError};
 
-use lsp_server::{Message, RequestId};
+use lsp_server::{ErrorCode, Message, RequestId};
 
 /// The output stream, shared by all threads. Errors are ignored, because the reader thread notices when the editor
 /// disconnects.
@@ -24,8 +24,16 @@ impl Outgoing {
     /// Responds to a request with a result that is already serialized.
     pub(crate) fn respond(&self, id: &RequestId, result: &str) {
         let id = serde_json::json!(id);
-        let text = format!(r#"{{"jsonrpc":"2.0","id":{id},"result":{result}}}"#);
+        self.write(&format!(r#"{{"jsonrpc":"2.0","id":{id},"result":{result}}}"#));
+    }
 
+    /// Responds to a body whose id is unknown.
+    pub(crate) fn reject(&self, code: ErrorCode, reason: &str) {
+        let error = serde_json::json!({ "code": code as i32, "message": reason });
+        self.write(&serde_json::json!({ "jsonrpc": "2.0", "id": null, "error": error }).to_string());
+    }
+
+    fn write(&self, text: &str) {
         let mut output = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let _ = write!(output, "Content-Length: {}\r\n\r\n{text}", text.len());
         let _ = output.flush();

@@ -7,12 +7,13 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lsp_types::{TextEdit, WorkspaceEdit};
+use lsp_types::TextEdit;
 use paramcheck_interface::editor::Index;
 use paramcheck_text::source::{SourceFile, Span};
 
 use crate::analysis::{Analysis, MAX_DOCUMENT_BYTES};
 use crate::document::Document;
+use crate::messages::WorkspaceEdit;
 
 /// Returns the edit that renames the symbol at the byte `offset`.
 ///
@@ -54,7 +55,7 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
     }
     let edits =
         spans.iter().map(|&span| TextEdit { range: document.range(span), new_text: new_name.to_owned() });
-    Ok(WorkspaceEdit::new([(document.uri.clone(), edits.collect())].into()))
+    Ok(WorkspaceEdit { changes: [(document.uri.clone(), edits.collect())].into() })
 }
 
 /// Replaces each of `spans` in `text`. The spans must be in ascending order.

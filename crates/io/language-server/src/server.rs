@@ -13,17 +13,15 @@ use std::thread;
 use std::time::Duration;
 
 use lsp_server::{ErrorCode, Message, Notification, Request};
-use lsp_types::{
-    DidChangeTextDocumentParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams, InitializeParams,
-    PublishDiagnosticsParams, Uri,
-};
+use lsp_types::PositionEncodingKind;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::Configuration;
 use crate::diagnostics::diagnostics;
 use crate::document::Document;
-use crate::incoming::read_message;
+use crate::incoming::{Incoming, read_message};
+use crate::messages::{About, Change, Identifier, Item, Publication};
 use crate::outgoing::Outgoing;
 use crate::positions::Encoding;
 use crate::worker::Worker;
@@ -44,6 +42,15 @@ enum Phase {
     ShutDown,
 }
 
+/// The way in which the editor has ended a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// After a `shutdown` request.
+    Orderly,
+    /// By `exit` alone. The protocol prescribes the exit code 1 for that.
+    Abrupt,
+}
+
 /// The result of a request as JSON text, or an error. Text is used because a [`Value`] would take twenty
 /// times as much memory.
 type Response = Result<String, (ErrorCode, String)>;
@@ -51,12 +58,12 @@ type Response = Result<String, (ErrorCode, String)>;
 /// Serves one editor until it sends `exit` or closes its stream. No child process remains afterward.
 ///
 /// # Errors
-/// The stream is unreadable, or the session ended without a `shutdown` request. The error gives the reason.
+/// The stream is unreadable, or ends before `shutdown` or `exit`. The error gives the reason.
 pub fn serve(
     input: impl BufRead + Send + 'static,
     output: impl Write + Send + 'static,
     configuration: Configuration,
-) -> Result<(), String> {
+) -> Result<Ending, String> {
     let outgoing = Arc::new(Outgoing::new(output));
     let worker = Worker::start(configuration.clone(), Arc::clone(&outgoing));
     // The channel has no buffer, so messages that cannot be handled yet wait in the pipe rather than in
@@ -78,6 +85,7 @@ pub fn serve(
     let mut server = Server {
         phase: Phase::New,
         encoding: Encoding::default(),
+        has_nested_symbols: false,
         documents: BTreeMap::new(),
         unpublished: Vec::new(),
         outgoing,
@@ -93,14 +101,16 @@ pub fn serve(
                 receiver.recv().ok()
             }
         };
-        match incoming {
-            None => return server.end("the input ended before `shutdown`"),
-            Some(Err(error)) => return Err(error.to_string()),
-            Some(Ok(Message::Request(request))) => server.request(request),
-            Some(Ok(Message::Response(_))) => {}
-            Some(Ok(Message::Notification(notification))) => {
+        let is_shut_down = server.phase == Phase::ShutDown;
+        match incoming.transpose().map_err(|error| error.to_string())? {
+            None if is_shut_down => return Ok(Ending::Orderly),
+            None => return Err("the input ended before `shutdown`".to_owned()),
+            Some(Incoming::Invalid(code, reason)) => server.outgoing.reject(code, &reason),
+            Some(Incoming::Message(Message::Request(request))) => server.request(request),
+            Some(Incoming::Message(Message::Response(_))) => {}
+            Some(Incoming::Message(Message::Notification(notification))) => {
                 if notification.method == "exit" {
-                    return server.end("received `exit` before `shutdown`");
+                    return Ok(if is_shut_down { Ending::Orderly } else { Ending::Abrupt });
                 }
                 server.notification(notification);
             }
@@ -116,25 +126,22 @@ fn parse<T: DeserializeOwned>(params: Value) -> Result<T, (ErrorCode, String)> {
 struct Server {
     phase: Phase,
     encoding: Encoding,
+    /// Whether the editor can show an outline as a tree.
+    has_nested_symbols: bool,
     documents: BTreeMap<String, Document>,
     /// The documents whose diagnostics are still to be published.
-    unpublished: Vec<Uri>,
+    unpublished: Vec<String>,
     outgoing: Arc<Outgoing>,
     worker: Worker,
     configuration: Configuration,
 }
 
 impl Server {
-    /// Returns the outcome of the session: success after `shutdown`, and the error `reason` otherwise.
-    fn end(&self, reason: &str) -> Result<(), String> {
-        if self.phase == Phase::ShutDown { Ok(()) } else { Err(reason.to_owned()) }
-    }
-
     fn request(&mut self, request: Request) {
         let Request { id, method, params } = request;
         let response = match (self.phase, method.as_str()) {
-            (Phase::New, "initialize") => self.initialize(params),
-            (_, "shutdown") => {
+            (Phase::New, "initialize") => self.initialize(&params),
+            (Phase::Running | Phase::ShutDown, "shutdown") => {
                 self.phase = Phase::ShutDown;
                 to_json(Value::Null)
             }
@@ -159,14 +166,19 @@ impl Server {
         }
     }
 
-    fn initialize(&mut self, params: Value) -> Response {
-        let params: InitializeParams = parse(params)?;
-        let general = params.capabilities.general.as_ref();
-        self.encoding =
-            Encoding::negotiate(general.and_then(|general| general.position_encodings.as_deref()));
-        let workspace = params.capabilities.workspace.as_ref();
-        let lenses = workspace.and_then(|workspace| workspace.code_lens.as_ref());
-        self.worker.set_refreshing(lenses.and_then(|lenses| lenses.refresh_support).unwrap_or(false));
+    /// Reads only the capabilities that the server uses, so that no other value can prevent a session.
+    fn initialize(&mut self, params: &Value) -> Response {
+        let capabilities = &params["capabilities"];
+        if !capabilities.is_object() {
+            return Err((ErrorCode::InvalidParams, "`capabilities` must be an object".to_owned()));
+        }
+
+        let encodings =
+            parse::<Vec<PositionEncodingKind>>(capabilities["general"]["positionEncodings"].clone());
+        self.encoding = Encoding::negotiate(encodings.ok().as_deref());
+        self.worker.set_refreshing(capabilities["workspace"]["codeLens"]["refreshSupport"] == true);
+        self.has_nested_symbols =
+            capabilities["textDocument"]["documentSymbol"]["hierarchicalDocumentSymbolSupport"] == true;
         self.phase = Phase::Running;
         to_json(capabilities::initialize_result(self.encoding))
     }
@@ -185,7 +197,7 @@ impl Server {
         }));
     }
 
-    fn open(&mut self, params: DidOpenTextDocumentParams) {
+    fn open(&mut self, params: About<Item>) {
         let Some(document) = Document::open(params.text_document, self.encoding, &self.configuration) else {
             return;
         };
@@ -194,14 +206,14 @@ impl Server {
             let uri = document.uri.clone();
             let version = Some(document.version);
             self.forget(&uri);
-            return self.publish(PublishDiagnosticsParams::new(uri, diagnostics(&document), version));
+            return self.publish(Publication { uri, diagnostics: diagnostics(&document), version });
         }
         self.forget(&document.uri);
         self.unpublished.push(document.uri.clone());
-        self.documents.insert(document.uri.as_str().to_owned(), document);
+        self.documents.insert(document.uri.clone(), document);
     }
 
-    fn change(&mut self, params: DidChangeTextDocumentParams) {
+    fn change(&mut self, params: Change) {
         let uri = params.text_document.uri;
         let Some(document) = self.documents.get_mut(uri.as_str()) else { return };
         self.worker.cancel(uri.as_str());
@@ -211,15 +223,15 @@ impl Server {
         }
     }
 
-    fn close(&mut self, params: &DidCloseTextDocumentParams) {
+    fn close(&mut self, params: &About<Identifier>) {
         let uri = &params.text_document.uri;
         self.forget(uri);
-        self.publish(PublishDiagnosticsParams::new(uri.clone(), Vec::new(), None));
+        self.publish(Publication { uri: uri.clone(), diagnostics: Vec::new(), version: None });
     }
 
-    fn forget(&mut self, uri: &Uri) {
-        self.worker.forget(uri.as_str());
-        self.documents.remove(uri.as_str());
+    fn forget(&mut self, uri: &str) {
+        self.worker.forget(uri);
+        self.documents.remove(uri);
         self.unpublished.retain(|unpublished| unpublished != uri);
     }
 
@@ -230,7 +242,7 @@ impl Server {
                 let document = self.documents.get(uri.as_str())?;
                 let found = diagnostics(document);
                 self.worker.check(document);
-                Some(PublishDiagnosticsParams::new(uri.clone(), found, Some(document.version)))
+                Some(Publication { uri: uri.clone(), diagnostics: found, version: Some(document.version) })
             }));
             if let Ok(Some(params)) = published {
                 self.publish(params);
@@ -238,7 +250,7 @@ impl Server {
         }
     }
 
-    fn publish(&self, params: PublishDiagnosticsParams) {
+    fn publish(&self, params: Publication) {
         self.outgoing.send(Notification::new("textDocument/publishDiagnostics".to_owned(), params));
     }
 }

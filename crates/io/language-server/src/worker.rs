@@ -155,7 +155,7 @@ impl Worker {
 
     /// Checks a further property of a document, now and after each edit.
     pub(crate) fn request(&self, document: &Document, property: &str) {
-        let uri = document.uri.as_str().to_owned();
+        let uri = document.uri.clone();
         self.0.lock().requested.entry(uri).or_default().insert(property.to_owned());
         self.check(document);
         self.0.refresh(self.0.lock());

@@ -19,6 +19,22 @@ pub(crate) struct Guard {
     token: String,
 }
 
+/// The reason why a request is rejected, with advice for a legitimate user.
+#[derive(Debug)]
+pub(crate) struct Denial {
+    pub(crate) reason: String,
+    pub(crate) help: String,
+}
+
+impl Denial {
+    fn new(reason: &str) -> Self {
+        Denial {
+            reason: reason.to_owned(),
+            help: "open the address that `paramcheck serve` printed".to_owned(),
+        }
+    }
+}
+
 impl Guard {
     /// Creates a guard with a new token of 128 random bits.
     pub(crate) fn new(port: u16) -> io::Result<Self> {
@@ -37,19 +53,34 @@ impl Guard {
         format!("http://{}:{}{}", HOSTS[0], self.port, self.home())
     }
 
-    /// Checks the host, origin and token of a request. The error is the reason for rejecting it.
-    pub(crate) fn admit(&self, headers: &HeaderMap, path: &str) -> Result<(), &'static str> {
+    /// Checks the host, origin and token of a request.
+    pub(crate) fn admit(&self, headers: &HeaderMap, path: &str) -> Result<(), Denial> {
         let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let (name, port) = host.split_once(':').unwrap_or((host, "80"));
-        if !HOSTS.contains(&name) || port.parse() != Ok(self.port) {
-            return Err("the request is addressed to another host");
+        let is_local = HOSTS.iter().any(|local| local.eq_ignore_ascii_case(name));
+        let (true, Ok(port)) = (is_local, port.parse::<u16>()) else {
+            return Err(Denial::new("the request is addressed to another host"));
+        };
+        if port != self.port {
+            return Err(Denial {
+                reason: format!(
+                    "the request is addressed to port {port}, but the server listens on port {}",
+                    self.port
+                ),
+                help: format!("forward the same port on both sides, or serve with `--port {port}`"),
+            });
         }
+
         let expected = format!("http://{host}");
-        if headers.get_all(ORIGIN).iter().any(|origin| *origin != expected) {
-            return Err("the request comes from another site");
+        if headers
+            .get_all(ORIGIN)
+            .iter()
+            .any(|origin| !origin.as_bytes().eq_ignore_ascii_case(expected.as_bytes()))
+        {
+            return Err(Denial::new("the request comes from another site"));
         }
         if !self.is_token(path.split('/').nth(1).unwrap_or_default()) {
-            return Err("the URL does not contain this server's token");
+            return Err(Denial::new("the URL does not contain this server's token"));
         }
         Ok(())
     }
@@ -78,6 +109,15 @@ mod tests {
     fn the_page_and_programs_are_admitted() {
         assert!(admits("127.0.0.1:81", None, "/abc/"));
         assert!(admits("localhost:81", Some("http://localhost:81"), "/abc/api/v1/check"));
+        assert!(admits("LOCALHOST:81", Some("http://localhost:81"), "/abc/"));
+    }
+
+    #[test]
+    fn a_forwarded_port_is_explained() {
+        let headers = HeaderMap::from_iter([(HOST, "localhost:9000".parse().unwrap())]);
+        let denial = Guard { port: 81, token: "abc".to_owned() }.admit(&headers, "/abc/").unwrap_err();
+        assert!(denial.reason.contains("port 9000") && denial.reason.contains("port 81"), "{denial:?}");
+        assert!(denial.help.contains("--port 9000"), "{denial:?}");
     }
 
     #[test]

@@ -156,9 +156,7 @@ async fn guarded(
             connection.enter(Stage::Admitted);
             next.run(request).await
         }
-        Err(reason) => {
-            rejection(StatusCode::FORBIDDEN, reason, "open the address that `paramcheck serve` printed")
-        }
+        Err(denial) => rejection(StatusCode::FORBIDDEN, &denial.reason, &denial.help),
     })
 }
 

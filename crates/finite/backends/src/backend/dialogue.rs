@@ -16,6 +16,11 @@ pub trait Backend: std::fmt::Debug + Sync {
     /// [`Unknown::Stopped`] if `budget` is exhausted.
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next;
 
+    /// Returns a remark on the counterexample that the outputs `done` have led to.
+    fn remark(&self, _program: &Program<'_>, _done: &[Output]) -> Option<&'static str> {
+        None
+    }
+
     /// Whether the verifier computes with mathematical integers, so that a variable needs no bounds.
     fn has_integers(&self) -> bool {
         false

@@ -40,7 +40,8 @@ impl Backend for NuSmv {
                  {check} -P {PROPERTY}\nquit\n"
             );
             let files = vec![(COMMANDS.to_owned(), commands)];
-            let job = Job { files, ..Job::new(Command::Tool(0), &format!("-source {COMMANDS}")) };
+            // `-s` skips the user's `.nusmvrc`, whose settings could change the output.
+            let job = Job { files, ..Job::new(Command::Tool(0), &format!("-s -source {COMMANDS}")) };
             return job.with_program(FILE, smv(program, budget));
         };
         Next::Done(result(program, output))

@@ -1,12 +1,13 @@
 //! The Spin back end: explicit-state model checking with the C verifier that Spin generates.
 //!
-//! *Never* uses breadth-first search, which finds a shortest counterexample.
+//! *Never* uses breadth-first search, which finds a shortest counterexample. Some versions of Spin generate a verifier
+//! that does not compile for it, and depth-first search then takes its place.
 //! *Eventually* uses depth-first search for an acceptance cycle. Both retry with a larger depth if
 //! necessary. Spin then prints the counterexample from its trail. Fairness is rejected, because Spin's
 //! fairness applies to processes and the program has only one.
 
 use paramcheck_base::index::Idx;
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_program::program::Program;
 use paramcheck_program::query::Demand;
 use paramcheck_program::replay::Counterexample;
@@ -23,6 +24,8 @@ const TOOLS: &[Tool] = &[
     Tool { names: &["spin"], package: "Debian package spin" },
     // tcc compiles a verifier 20 times faster than gcc, and most searches are short.
     Tool { names: &["tcc", "cc", "gcc", "clang"], package: "Debian package tcc or gcc" },
+    // Spin runs this preprocessor by name.
+    Tool { names: &["gcc"], package: "Debian package gcc" },
 ];
 
 const FILE: &str = "program.pml";
@@ -38,25 +41,30 @@ impl Backend for Spin {
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let is_live = matches!(program.query.demand, Demand::Eventually(_));
-        let [written, compiled, searches @ ..] = done else {
-            let Some(written) = done.first() else {
-                // Spin omits the variables that are never read, unless it gets `-o2`. A cycle must restore them too.
-                let options = if is_live { "-o2 -a" } else { "-a" };
-                let job =
-                    Job { makes: Some("pan.c"), ..Job::new(Command::Tool(0), &format!("{options} {FILE}")) };
-                return job.with_program(FILE, promela(program, budget));
-            };
+        let Some(written) = done.first() else {
+            // Spin omits the variables that are never read, unless it gets `-o2`. A cycle must restore them too.
+            let options = if is_live { "-o2 -a" } else { "-a" };
+            let job =
+                Job { makes: Some("pan.c"), ..Job::new(Command::Tool(0), &format!("{options} {FILE}")) };
+            return job.with_program(FILE, promela(program, budget));
+        };
+        if written.code != Some(0) {
+            return Next::Done(written.failure("Spin rejects the program"));
+        }
 
-            if written.code != Some(0) {
-                return Next::Done(written.failure("Spin rejects the program"));
-            }
+        let is_fallback = lacks_breadth_first(program, done);
+        let is_breadth_first = !is_live && !is_fallback;
+        let [compiled, searches @ ..] = &done[1 + usize::from(is_fallback)..] else {
             let vector = vector_bytes(program.structure).div_ceil(64) * 64;
-            let kind = if is_live { "" } else { "-DSAFETY -DBFS " };
-            let line = format!("-w -O1 -DNOREDUCE {kind}-DVECTORSZ={} -o {VERIFIER} pan.c", vector.max(1024));
+            let safety = if is_live { "" } else { "-DSAFETY " };
+            let order = if is_breadth_first { "-DBFS " } else { "" };
+            let line = format!(
+                "-w -O1 -DNOREDUCE {safety}{order}-DVECTORSZ={} -o {VERIFIER} pan.c",
+                vector.max(1024)
+            );
             return Next::Run(Job { makes: Some(VERIFIER), ..Job::new(Command::Tool(1), &line) });
         };
-
-        if written.code != Some(0) || compiled.code != Some(0) {
+        if compiled.code != Some(0) {
             return Next::Done(compiled.failure("the verifier does not compile"));
         }
 
@@ -75,6 +83,9 @@ impl Backend for Spin {
                     let reason = format!("some runs are longer than {} steps", DEPTHS[DEPTHS.len() - 1]);
                     return Next::Done(BackendResult::Unknown(Unknown::Inconclusive(reason)));
                 }
+                Search::OutOfMemory => {
+                    return Next::Done(BackendResult::Unknown(Unknown::Stopped(Stop::Memory)));
+                }
                 Search::Failed => {
                     return Next::Done(output.failure("the search failed"));
                 }
@@ -84,11 +95,23 @@ impl Backend for Spin {
         let kind = match searches.len() {
             attempt if is_live => format!("-a -m{}", DEPTHS[attempt]),
             // Shortest paths rarely exceed Spin's default depth of 10,000.
-            0 => String::new(),
+            0 if is_breadth_first => String::new(),
             attempt => format!("-m{}", DEPTHS[attempt]),
         };
         Next::Run(Job::new(Command::Made(VERIFIER), &format!("-n -w18 {kind}")))
     }
+
+    fn remark(&self, program: &Program<'_>, done: &[Output]) -> Option<&'static str> {
+        lacks_breadth_first(program, done).then_some(
+            "a shorter counterexample may exist, because Spin's breadth-first search does not compile",
+        )
+    }
+}
+
+/// Whether the verifier for breadth-first search has failed to compile.
+fn lacks_breadth_first(program: &Program<'_>, done: &[Output]) -> bool {
+    matches!(program.query.demand, Demand::Never(_))
+        && done.get(1).is_some_and(|compiled| compiled.code != Some(0))
 }
 
 /// The outcome of a search.
@@ -97,6 +120,7 @@ enum Search {
     Clean,
     Violated,
     TooDeep,
+    OutOfMemory,
     Failed,
 }
 
@@ -112,6 +136,10 @@ fn read(output: &Output) -> Search {
         Some(0) if is_whole && text.contains("max search depth too small") => Search::TooDeep,
         Some(0) if is_whole && output.code == Some(0) && !text.contains("Search not completed") => {
             Search::Clean
+        }
+        // The verifier then exits with 0, and prints its statistics after the reason.
+        _ if text.contains("pan: out of memory") || text.contains("pan: reached -DMEMLIM bound") => {
+            Search::OutOfMemory
         }
         _ => Search::Failed,
     }

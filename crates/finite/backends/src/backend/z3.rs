@@ -12,6 +12,7 @@ use paramcheck_program::program::Program;
 use paramcheck_program::replay::{Counterexample, Mismatch, replay};
 use paramcheck_program::triple::{LocationId, TripleId};
 use paramcheck_reference::LabelId;
+use paramcheck_text::printable;
 
 use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
 use crate::writers::NotWritable;
@@ -23,6 +24,10 @@ const SETTINGS: &str = "fp.engine=spacer fp.spacer.push_pob=true fp.xform.slice=
                         fp.xform.inline_linear=false fp.xform.inline_eager=false fp.xform.subsumption_checker=false";
 
 const FILE: &str = "program.smt2";
+/// The file of all attempts but the first. It also asks why Spacer gives up.
+const RETRY_FILE: &str = "retry.smt2";
+/// The start of the line with that reason.
+const REASON: &str = "(:reason-unknown \"";
 
 /// The maximum number of Spacer runs. Its running time depends heavily on the seed: of 40 hard properties,
 /// each seed decides all but two to six within two seconds, and different seeds miss different properties.
@@ -51,21 +56,26 @@ impl Backend for Z3 {
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
-        let Some(output) = done.last() else {
-            let encoding = Encoding::fastest(&program.query.demand);
-            return attempt(0)
-                .with_program(FILE, chc(program, Options { encoding, with_proof: true }, budget));
-        };
+        let encoding = Encoding::fastest(&program.query.demand);
+        let clauses = || chc(program, Options { encoding, with_proof: true }, budget);
+        let Some(output) = done.last() else { return attempt(0).with_program(FILE, clauses()) };
         Next::Done(match output.whole_lines().next().map(str::trim) {
             Some("sat") if is_clean_sat(output) => BackendResult::Proved,
             Some("unsat") => match counterexample(program, &output.stdout, &budget.for_evidence()) {
                 Ok(run) => BackendResult::Violated(run),
                 Err(stop) => BackendResult::Unknown(Unknown::Stopped(stop)),
             },
-            Some("unknown" | "timeout") if done.len() < ATTEMPTS => {
+            Some("unknown" | "timeout") if done.len() == 1 => {
+                let text = clauses().map(|text| text + "(get-info :reason-unknown)\n");
+                return attempt(1).with_program(RETRY_FILE, text);
+            }
+            Some("unknown" | "timeout") if done.len() < ATTEMPTS && !is_unsupported(output) => {
                 return Next::Run(attempt(done.len()));
             }
-            Some("unknown") => BackendResult::Unknown(Unknown::Inconclusive("Spacer gives up".to_owned())),
+            Some("unknown") => BackendResult::Unknown(Unknown::Inconclusive(match reason(output) {
+                Some(reason) => format!("Spacer gives up: {}", printable::escape(reason)),
+                None => "Spacer gives up".to_owned(),
+            })),
             _ => output.failure("Z3 gives no verdict"),
         })
     }
@@ -76,7 +86,20 @@ impl Backend for Z3 {
 fn attempt(number: usize) -> Job {
     let limits = format!("rlimit={} -T:{}", FIRST_WORK << number, FIRST_SECONDS << number);
     let limits = if number + 1 < ATTEMPTS { &limits } else { "" };
-    Job::new(Command::Tool(0), &format!("{SETTINGS} fp.spacer.random_seed={number} {limits} {FILE}"))
+    let file = if number == 0 { FILE } else { RETRY_FILE };
+    Job::new(Command::Tool(0), &format!("{SETTINGS} fp.spacer.random_seed={number} {limits} {file}"))
+}
+
+/// Returns the reason why Spacer has given up, without the clause that it quotes.
+fn reason(output: &Output) -> Option<&str> {
+    let line = output.whole_lines().find_map(|line| line.strip_prefix(REASON))?;
+    let reason = line.trim_end_matches("\")").trim_end_matches(" in <null>:");
+    (!reason.is_empty()).then_some(reason)
+}
+
+/// Whether Spacer lacks an operator of the clauses, such as division by a variable. No other seed helps then.
+fn is_unsupported(output: &Output) -> bool {
+    reason(output).is_some_and(|reason| reason.starts_with("Uninterpreted"))
 }
 
 /// Whether the output and exit code are exactly those of satisfiable clauses. Z3 then has no refutation to
@@ -87,7 +110,7 @@ fn is_clean_sat(output: &Output) -> bool {
         let place = line.strip_prefix("(error \"line ");
         place.is_some_and(|rest| rest.ends_with(": proof is not available\")"))
     };
-    let lines: Vec<&str> = output.whole_lines().collect();
+    let lines: Vec<&str> = output.whole_lines().filter(|line| !line.starts_with(REASON)).collect();
     let is_expected = matches!(lines.as_slice(), [_, error] if is_no_proof(error));
     is_expected && output.stdout.ends_with('\n') && output.code == Some(1)
 }

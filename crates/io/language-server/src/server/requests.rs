@@ -1,12 +1,8 @@
 //! Dispatches each request to the module that implements it.
 
 use lsp_server::ErrorCode;
-use lsp_types::{
-    CodeActionParams, ExecuteCommandParams, ReferenceParams, RenameParams, TextDocumentIdentifier,
-    TextDocumentPositionParams,
-};
+use lsp_types::{ExecuteCommandParams, Range, ReferenceContext};
 use paramcheck_driver::codes;
-use serde::Deserialize;
 use serde_json::Value;
 
 use super::{Response, Server, parse, to_json};
@@ -14,14 +10,8 @@ use crate::diagnostics::{EXPLAIN, explanations};
 use crate::document::Document;
 use crate::hover::hover;
 use crate::lenses::{CHECK, SHOW_TRACE, lenses};
+use crate::messages::{About, At, Identifier};
 use crate::{navigation, rename};
-
-/// The parameters common to all requests about a document.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct DocumentParams {
-    text_document: TextDocumentIdentifier,
-}
 
 impl Server {
     /// Handles a request in an initialized session.
@@ -35,7 +25,7 @@ impl Server {
                 self.at(params, &|document, offset| to_json(navigation::definitions(document, offset)))
             }
             "textDocument/references" => {
-                let ReferenceParams { context, .. } = parse(params.clone())?;
+                let context: ReferenceContext = parse(params["context"].clone())?;
                 self.at(params, &|document, offset| {
                     to_json(navigation::references(document, offset, context.include_declaration))
                 })
@@ -51,20 +41,23 @@ impl Server {
                 to_json(document.analysis().index.at(offset).first().map(|name| document.range(name.span)))
             }),
             "textDocument/rename" => {
-                let RenameParams { new_name, .. } = parse(params.clone())?;
+                let new_name: String = parse(params["newName"].clone())?;
                 self.at(params, &|document, offset| {
                     let edit = rename::rename(document, offset, &new_name);
                     to_json(edit.map_err(|reason| (ErrorCode::RequestFailed, reason))?)
                 })
             }
 
-            "textDocument/documentSymbol" => to_json(self.document(params)?.map(navigation::outline)),
+            "textDocument/documentSymbol" if self.has_nested_symbols => {
+                to_json(self.document(params)?.map(navigation::outline))
+            }
+            "textDocument/documentSymbol" => to_json(self.document(params)?.map(navigation::flat_outline)),
             "textDocument/formatting" => to_json(self.document(params)?.map(Document::format)),
             "textDocument/codeLens" => to_json(
                 self.document(params)?.map(|document| lenses(document, &self.worker.reports(document))),
             ),
             "textDocument/codeAction" => {
-                let CodeActionParams { range, .. } = parse(params.clone())?;
+                let range: Range = parse(params["range"].clone())?;
                 to_json(self.document(params)?.map(|document| explanations(document, range)))
             }
 
@@ -75,14 +68,14 @@ impl Server {
 
     /// Returns the document that a request refers to, if it is open.
     fn document(&self, params: Value) -> Result<Option<&Document>, (ErrorCode, String)> {
-        let DocumentParams { text_document } = parse(params)?;
+        let About::<Identifier> { text_document } = parse(params)?;
         Ok(self.documents.get(text_document.uri.as_str()))
     }
 
     /// Calls `respond` with the document and the byte offset of a request. Returns `null` if the document is
     /// not open.
     fn at(&self, params: Value, respond: &dyn Fn(&Document, usize) -> Response) -> Response {
-        let TextDocumentPositionParams { text_document, position } = parse(params)?;
+        let At { text_document, position } = parse(params)?;
         match self.documents.get(text_document.uri.as_str()) {
             Some(document) => respond(document, document.offset(position)),
             None => to_json(Value::Null),

@@ -120,7 +120,7 @@ fn inconclusive_runs_are_retried_with_another_seed() {
         assert!(has(&format!("fp.spacer.random_seed={number}")), "{job:?}");
         // Only the caller's budget limits the last attempt.
         assert_eq!((has("rlimit="), has("-T:")), (number + 1 < ATTEMPTS, number + 1 < ATTEMPTS), "{job:?}");
-        assert_eq!(job.files.is_empty(), number > 0);
+        assert_eq!(job.files.is_empty(), number > 1);
         done.push(if number % 2 == 0 { unknown.clone() } else { printed("timeout\n") });
     }
     let given_up = Z3.next(&program, &done, &Budget::unlimited());

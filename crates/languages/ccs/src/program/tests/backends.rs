@@ -95,7 +95,15 @@ fn spin_is_read() {
     assert!(has_failed(&of("never", &[output(1, CLEAN)])));
     assert!(has_failed(&of("never", &[Output { code: None, ..output(0, CLEAN) }])));
     assert!(has_failed(&result("spin", "never", &[output(1, "spin: syntax error")])));
-    assert!(has_failed(&result("spin", "never", &[ok.clone(), output(1, "")])));
+    assert!(has_failed(&result("spin", "never", &[ok.clone(), output(1, ""), output(1, "")])));
+    assert!(has_failed(&result("spin", "comes", &[ok.clone(), output(1, "")])));
+    // Only the verifier for depth-first search compiles.
+    let depth_first = [ok.clone(), output(1, ""), ok.clone(), output(0, CLEAN)];
+    assert_eq!(result("spin", "never", &depth_first), BackendResult::Proved);
+    for reason in ["pan: out of memory", "pan: reached -DMEMLIM bound"] {
+        let full = of("never", &[output(0, &format!("{reason}\n{early}"))]);
+        assert_eq!(full, BackendResult::Unknown(Unknown::Stopped(paramcheck_base::limits::Stop::Memory)));
+    }
     // The depth bound increases, and is then exceeded.
     let deep = format!("error: max search depth too small\n{CLEAN}");
     assert_eq!(of("comes", &[output(0, &deep), output(0, CLEAN)]), BackendResult::Proved);
