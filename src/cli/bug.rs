@@ -28,7 +28,7 @@ pub(super) fn report(bug: &Bug, source: Option<&SourceFile>, number: usize) -> D
     );
     let path = std::env::temp_dir().join(format!("paramcheck-bug-{}-{number}.txt", std::process::id()));
     let file = files::name(&path);
-    let help = match files::write(&path, Mode::Create, &text) {
+    let help = match files::write(&path, Mode::Private, &text) {
         Ok(()) => format!("please report it and attach the file {file}"),
         Err(error) => {
             format!(

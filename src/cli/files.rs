@@ -171,6 +171,7 @@ pub(super) fn unwritable(what: &str, path: &Path, error: &io::Error) -> Diagnost
         _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "create the folder first",
         _ if path.is_dir() => "this is a folder; name a file in it",
+        _ if paramcheck_files::is_read_only(path) => "make the file writable, or work on a copy",
         io::ErrorKind::StorageFull => "free some disk space, or write to another disk",
         _ => "choose a file in a writable folder",
     };

@@ -30,7 +30,7 @@ impl Host for Machine {
     }
 
     fn scratch(&self) -> Result<Box<dyn Scratch>, HostError> {
-        let create = || Ok(tempfile::Builder::new().prefix("paramcheck-").tempdir()?.keep());
+        let create = paramcheck_files::create_scratch_folder;
         match leftovers::register(create, |path: &PathBuf| Leftover::Folder(path.clone())) {
             Ok((path, registration)) => Ok(Box::new(Folder { path, _removal: registration })),
             Err(error) => Err(HostError::Failed(format!("cannot create a scratch folder: {error}"))),

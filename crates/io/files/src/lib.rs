@@ -14,7 +14,9 @@ mod tests;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use input::{IsInput, check_output, forget_inputs, open, open_within, protect, protect_stdin};
-pub use output::{Mode, abandon_writes, open_lock, remove_leftovers, write};
+pub use output::{
+    Mode, abandon_writes, create_scratch_folder, is_read_only, open_lock, remove_leftovers, write,
+};
 
 /// Locks a mutex and ignores poisoning, which is safe because every single operation leaves this crate's
 /// collections valid.

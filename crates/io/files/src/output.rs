@@ -22,16 +22,18 @@ static PENDING: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 pub enum Mode {
     /// Fails if anything exists at the path.
     Create,
-    /// Replaces the file, following symbolic links. Pipes, devices and the standard streams are written
-    /// directly. Use this mode for a path that the user specified.
+    /// Like `Create`, but only the user can read the file. Use this mode in a folder that others share.
+    Private,
+    /// Replaces the file, following symbolic links, unless it is read-only. Pipes, devices and the standard streams
+    /// are written directly. Use this mode for a path that the user specified.
     Replace,
     /// Like `Replace`, but the file may be an input. Used only by `fmt --write` and `test --update`.
     RewriteInput,
     /// Replaces the file. A symbolic link is replaced rather than followed, because it could lead anywhere.
     /// Use this mode for a name that the program chose.
     Generated,
-    /// Like `Generated`, but does not sync the file to disk. Use this mode for files that do not outlive the
-    /// process.
+    /// Like `Generated`, but only the user can read the file, and it is not synced to disk. Use this mode for files
+    /// that do not outlive the process.
     Scratch,
 }
 
@@ -51,27 +53,65 @@ pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::R
             return fill(&mut stream);
         }
         path = follow_links(path)?;
+        // Renaming needs only a writable folder, so it would override the file's permissions.
+        if is_read_only(&path) {
+            return Err(io::Error::new(io::ErrorKind::PermissionDenied, "the file is read-only"));
+        }
     }
-    let mut temporary = temporary_beside(&path)?;
+    let mut temporary = temporary_beside(&path, mode)?;
     let filled = fill_like(temporary.as_file_mut(), &path, mode, fill);
     let mut pending = lock(&PENDING);
     pending.remove(temporary.path());
     // After an error, dropping the temporary file deletes it. That must happen before the lock is released.
     filled.and_then(move |()| {
-        let renamed =
-            if mode == Mode::Create { temporary.persist_noclobber(&path) } else { temporary.persist(&path) };
+        let renamed = if matches!(mode, Mode::Create | Mode::Private) {
+            temporary.persist_noclobber(&path)
+        } else {
+            temporary.persist(&path)
+        };
         renamed.map(drop).map_err(|failure| failure.error)
     })
 }
 
+/// Whether `path` is a regular file that this user may not change. One that nobody may change is read-only even for root.
+pub fn is_read_only(path: &Path) -> bool {
+    let Some(metadata) = fs::metadata(path).ok().filter(Metadata::is_file) else { return false };
+    #[cfg(unix)]
+    if rustix::fs::access(path, rustix::fs::Access::WRITE_OK) == Err(rustix::io::Errno::ACCESS) {
+        return true;
+    }
+    metadata.permissions().readonly()
+}
+
+/// Creates a folder in the temporary directory that only the user can enter. The caller deletes it.
+///
+/// # Errors
+/// The folder cannot be created.
+pub fn create_scratch_folder() -> io::Result<PathBuf> {
+    let mut builder = tempfile::Builder::new();
+    // On Windows, each user has a temporary directory of their own.
+    #[cfg(unix)]
+    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+    Ok(builder.prefix("paramcheck-").tempdir()?.keep())
+}
+
 /// Creates a temporary file in the folder of `path`, and registers it.
-fn temporary_beside(path: &Path) -> io::Result<tempfile::NamedTempFile> {
+#[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has permission bits"))]
+fn temporary_beside(path: &Path, mode: Mode) -> io::Result<tempfile::NamedTempFile> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
+    let mut options = OpenOptions::new();
+    options.write(true).create_new(true);
+    // A replacement starts out private too: whoever opened it before it inherits its permissions could read it later.
+    #[cfg(unix)]
+    if matches!(mode, Mode::Private | Mode::Scratch)
+        || fs::symlink_metadata(path).is_ok_and(|old| old.is_file())
+    {
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    }
+
     let mut pending = lock(&PENDING);
-    let temporary = tempfile::Builder::new()
-        .prefix(PREFIX)
-        .suffix(SUFFIX)
-        .make_in(folder, |path| File::create_new(path))?;
+    let temporary =
+        tempfile::Builder::new().prefix(PREFIX).suffix(SUFFIX).make_in(folder, |path| options.open(path))?;
     pending.insert(temporary.path().to_owned());
     Ok(temporary)
 }
@@ -83,7 +123,9 @@ fn fill_like(
     mode: Mode,
     fill: impl FnOnce(&mut dyn Write) -> io::Result<()>,
 ) -> io::Result<()> {
-    if let Some(old) = fs::symlink_metadata(path).ok().filter(Metadata::is_file) {
+    if mode != Mode::Private
+        && let Some(old) = fs::symlink_metadata(path).ok().filter(Metadata::is_file)
+    {
         inherit(file, &old)?;
     }
     fill(file)?;

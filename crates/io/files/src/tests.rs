@@ -40,6 +40,44 @@ fn replacing_keeps_permissions_and_leaves_no_other_file() {
     });
 }
 
+#[cfg(unix)] // Windows has no permission bits.
+#[test]
+fn a_read_only_file_is_not_replaced() {
+    in_folder(|at| {
+        fs::write(at("file"), "old").unwrap();
+        fs::set_permissions(at("file"), fs::Permissions::from_mode(0o444)).unwrap();
+        symlink("file", at("link")).unwrap();
+        for name in ["file", "link"] {
+            for mode in [Mode::Replace, Mode::RewriteInput] {
+                assert_eq!(put(&at(name), mode).unwrap_err().kind(), io::ErrorKind::PermissionDenied);
+            }
+        }
+        assert_eq!((&*text(&at("file")), entries(&at(""))), ("old", 2));
+    });
+}
+
+#[cfg(unix)] // Windows has no permission bits.
+#[test]
+fn temporary_files_are_private() {
+    let permissions = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
+    in_folder(|at| {
+        for (name, mode) in [("private", Mode::Private), ("scratch", Mode::Scratch)] {
+            put(&at(name), mode).unwrap();
+            assert_eq!(permissions(&at(name)), 0o600, "{name}");
+        }
+        assert_eq!(put(&at("private"), Mode::Private).unwrap_err().kind(), io::ErrorKind::AlreadyExists);
+
+        // An output gets the usual permissions.
+        fs::write(at("usual"), "").unwrap();
+        put(&at("output"), Mode::Replace).unwrap();
+        assert_eq!(permissions(&at("output")), permissions(&at("usual")));
+    });
+
+    let folder = create_scratch_folder().unwrap();
+    assert_eq!(permissions(&folder), 0o700);
+    fs::remove_dir(folder).unwrap();
+}
+
 #[test]
 fn a_failed_write_changes_nothing() {
     in_folder(|at| {
