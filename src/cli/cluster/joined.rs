@@ -10,6 +10,7 @@ use paramcheck_base::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Summary};
 use paramcheck_interface::Failure;
+use paramcheck_text::source::SourceFile;
 
 use super::{ClusterOptions, ClusterReport, Work};
 use crate::cli::error::{Error, Rejected};
@@ -125,7 +126,10 @@ pub(super) fn run(
 fn read_hosts(path: &std::path::Path) -> Result<Hosts, Box<Rejected>> {
     outputs::protect(path);
     let source = files::read(path, MODEL_BYTES)?;
-    Hosts::parse(&source.text).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: Some(source) }))
+    Hosts::parse(&source.text).map_err(|diagnostic| {
+        let source = SourceFile::new(&source.name, Hosts::redact(&source.text));
+        Box::new(Rejected { diagnostic, source: Some(source) })
+    })
 }
 
 /// Reads each file once, so that the command loads the very texts that the processes have compared.

@@ -9,10 +9,12 @@ mod faults;
 mod handshake;
 mod limits;
 mod results;
+mod secret;
 mod state_limit;
 
 use std::net::Ipv4Addr;
-use std::process::Command;
+use std::path::Path;
+use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
 
 use paramcheck_test_support::process::{Process, Watched};
@@ -42,6 +44,14 @@ impl Hosts {
         Hosts { file, addresses }
     }
 
+    /// Returns another hosts file with the same addresses, and with this secret if there is one.
+    fn with_secret(&self, secret: Option<&str>) -> Hosts {
+        let copy = Hosts::of(self.addresses.clone());
+        let line = secret.map(|secret| format!("\nsecret = {secret}")).unwrap_or_default();
+        std::fs::write(&copy.file, self.addresses.join("\n") + &line).unwrap();
+        copy
+    }
+
     fn command(&self, arguments: &[&str], process: usize) -> Command {
         let mut command = command(arguments);
         command.arg("--hosts").arg(self.file.path()).args(["--process", &process.to_string()]);
@@ -55,6 +65,20 @@ impl Hosts {
     fn start_all(&self, arguments: &[&str]) -> Vec<Process> {
         (0..self.addresses.len()).map(|process| self.start(arguments, process)).collect()
     }
+}
+
+/// Returns a command that runs a copy of the program in `folder`. The copy is one byte longer.
+fn other_executable(folder: &Path) -> Command {
+    let copy = folder.join("paramcheck");
+    // A shell makes the copy. If this process wrote the file, another test's child could inherit it open, and
+    // it could not be executed.
+    let mut copying = Command::new("sh");
+    copying.args(["-c", r#"cp "$0" "$1" && echo >> "$1""#, env!("CARGO_BIN_EXE_paramcheck")]).arg(&copy);
+    assert!(copying.status_watched().unwrap().success());
+
+    let mut command = Command::new(copy);
+    command.stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
 }
 
 /// Waits for all children concurrently, because a child with unread output would block the others.

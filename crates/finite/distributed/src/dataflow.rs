@@ -8,7 +8,6 @@
 //! farewells therefore carry the limit that their sender has reached, so that the round fails for the same
 //! reason everywhere.
 
-use std::net::TcpStream;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -21,6 +20,7 @@ use timely::communication::allocator::ProcessBuilder;
 use timely::communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
 use timely::communication::{AllocatorBuilder, Hooks, WorkerGuards};
 
+use crate::channel::Channel;
 use crate::link::{Farewell, Link, LinkStream};
 use crate::worker::{self, Envelope, Event, Order, Round};
 use crate::{Folder, Problem, lock};
@@ -95,7 +95,7 @@ impl Dataflow {
     /// Starts the workers; `sockets` lead to the other processes.
     pub(crate) fn start(
         shape: Shape,
-        sockets: Vec<Option<TcpStream>>,
+        sockets: Vec<Option<Channel>>,
         patience: Duration,
         folder: Option<Folder>,
     ) -> Result<Dataflow, Problem> {

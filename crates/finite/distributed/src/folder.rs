@@ -65,7 +65,6 @@ impl Folder {
             return Err(Problem::new(message, "wait for that process to finish, or choose another folder"));
         }
 
-        paramcheck_files::remove_leftovers(&path);
         let manifest = serde_json::to_vec_pretty(&identity).map_err(io::Error::from).map_err(failed)?;
         let mut files = fs::read_dir(&path).map_err(failed)?.flatten();
         if !files.any(|file| file.path().extension().is_some_and(|ending| ending == LEVEL)) {
@@ -77,6 +76,7 @@ impl Folder {
             return Err(Problem::new(message, "continue that run with --resume, or choose another folder"));
         }
 
+        paramcheck_files::remove_leftovers(&path);
         Ok(Folder {
             path,
             workers: shape.workers,

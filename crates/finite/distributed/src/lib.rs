@@ -1,10 +1,11 @@
 //! Exploration on several machines: the sockets and files that implement [`paramcheck_base::cluster`].
 //!
-//! The processes listed in [`Hosts`] connect in a [`Meeting`], where they compare their [`Identity`]. A
-//! [`Dataflow`] then takes over the connections and runs the rounds of each search on timely dataflow (Murray
-//! et al., *Naiad*, SOSP 2013). A [`Folder`] stores finished levels as checkpoints. This crate treats the
-//! data as opaque 64-bit words, and prints nothing.
+//! The processes listed in [`Hosts`] connect in a [`Meeting`], where they prove that they share a secret, and
+//! compare their [`Identity`]. A [`Dataflow`] then takes over the connections and runs the rounds of each search on
+//! timely dataflow (Murray et al., *Naiad*, SOSP 2013). A [`Folder`] stores finished levels as checkpoints. This crate
+//! treats the data as opaque 64-bit words, and prints nothing.
 
+mod channel;
 mod dataflow;
 mod folder;
 mod hosts;

@@ -6,7 +6,7 @@
 //! [`Event`].
 
 use std::io::{self, BufReader, BufWriter, ErrorKind, Read, Write};
-use std::net::{Shutdown, TcpStream};
+use std::net::Shutdown;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex};
@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use timely::communication::allocator::zero_copy::stream::Stream;
 use timely::communication::networking::MessageHeader;
 
+use crate::channel::Channel;
 use crate::lock;
 use crate::worker::Event;
 
@@ -47,8 +48,8 @@ pub(crate) struct Farewell {
 pub(crate) struct Link {
     /// The process at the other end.
     process: usize,
-    socket: TcpStream,
-    writer: Mutex<BufWriter<TcpStream>>,
+    channel: Channel,
+    writer: Mutex<BufWriter<Channel>>,
     sent: AtomicU64,
     patience: Duration,
     events: Sender<Event>,
@@ -58,14 +59,14 @@ impl Link {
     /// Takes over a connection, and starts its heartbeats.
     pub(crate) fn new(
         process: usize,
-        socket: TcpStream,
+        channel: Channel,
         patience: Duration,
         events: Sender<Event>,
     ) -> io::Result<Arc<Link>> {
-        socket.set_nodelay(true)?;
-        socket.set_read_timeout(Some(patience))?;
-        let writer = Mutex::new(BufWriter::new(socket.try_clone()?));
-        let link = Arc::new(Link { process, socket, writer, sent: AtomicU64::new(0), patience, events });
+        channel.socket().set_nodelay(true)?;
+        channel.socket().set_read_timeout(Some(patience))?;
+        let writer = Mutex::new(BufWriter::new(channel.try_clone()?));
+        let link = Arc::new(Link { process, channel, writer, sent: AtomicU64::new(0), patience, events });
         let beating = Arc::downgrade(&link);
         thread::Builder::new().spawn(move || {
             while beating.upgrade().is_some_and(|link| link.send(DATA, &[]).is_ok()) {
@@ -87,7 +88,7 @@ impl Link {
 
     /// Closes the connection, which unblocks all pending reads and writes.
     pub(crate) fn close(&self) {
-        let _ = self.socket.shutdown(Shutdown::Both);
+        let _ = self.channel.socket().shutdown(Shutdown::Both);
     }
 
     fn send(&self, kind: u8, bytes: &[u8]) -> io::Result<()> {
@@ -114,7 +115,7 @@ impl Link {
 /// A [`Link`] as a stream for timely. Only one of its clones may read.
 pub(crate) struct LinkStream {
     link: Arc<Link>,
-    reader: BufReader<TcpStream>,
+    reader: BufReader<Channel>,
     /// The received bytes. Timely has read them up to `given`; complete messages extend to `whole`.
     received: Vec<u8>,
     given: usize,
@@ -124,7 +125,7 @@ pub(crate) struct LinkStream {
 
 impl LinkStream {
     pub(crate) fn of(link: &Arc<Link>) -> io::Result<Self> {
-        let (link, reader) = (Arc::clone(link), BufReader::new(link.socket.try_clone()?));
+        let (link, reader) = (Arc::clone(link), BufReader::new(link.channel.try_clone()?));
         Ok(LinkStream { link, reader, received: Vec::new(), given: 0, whole: 0, is_over: false })
     }
 
@@ -183,7 +184,7 @@ impl Write for LinkStream {
         let count = bytes.len().min(MAX_FRAME);
         if self.link.send(DATA, &bytes[..count]).is_err() {
             // Nothing may follow a partial frame. The reader reports the loss.
-            let _ = self.link.socket.shutdown(Shutdown::Write);
+            let _ = self.link.channel.socket().shutdown(Shutdown::Write);
         }
         Ok(count)
     }
@@ -199,10 +200,10 @@ impl Stream for LinkStream {
     }
 
     fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {
-        self.link.socket.set_nonblocking(nonblocking)
+        self.link.channel.socket().set_nonblocking(nonblocking)
     }
 
     fn shutdown(&self, how: Shutdown) -> io::Result<()> {
-        self.link.socket.shutdown(how).or(Ok(()))
+        self.link.channel.socket().shutdown(how).or(Ok(()))
     }
 }

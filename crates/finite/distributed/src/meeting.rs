@@ -1,13 +1,13 @@
 //! The handshake. Processes may start in any order, and reject each other if their identities differ.
 //!
-//! Each process connects to every other, and both ends send a [`Hello`]. Of the two connections between a
+//! Each process opens a [`Channel`] to every other, and both ends send a [`Hello`]. Of the two channels between a
 //! pair, the one opened by the higher-numbered process is kept. A process that rejects the run still waits
-//! for the rest, so that they learn the reason.
+//! for the rest, so that they learn the reason. A connection without the secret is ignored, and cannot end the run.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::mpsc::{self, Sender};
 use std::sync::{Arc, Weak};
 use std::thread;
@@ -16,10 +16,10 @@ use std::time::{Duration, Instant};
 use paramcheck_base::cluster::Shape;
 use serde::{Deserialize, Serialize};
 
+use crate::channel::{Channel, Side};
+use crate::hosts::{is_local, is_loopback};
 use crate::{Dataflow, Folder, Hosts, Identity, Problem};
 
-/// The prefix of every handshake. Other connections are ignored.
-const MAGIC: [u8; 12] = *b"paramcheck 1";
 /// The interval for polling the listener, which is also the minimum pause between connection attempts, and
 /// the maximum pause.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
@@ -69,7 +69,7 @@ struct Hello {
 }
 
 /// Another process, with the connection if that is the one to keep.
-type Greeted = (Hello, Option<TcpStream>);
+type Greeted = (Hello, Option<Channel>);
 
 impl Meeting {
     /// Waits for all other processes. `folder` is the result of opening this process's checkpoints; a failure
@@ -90,10 +90,7 @@ impl Meeting {
         let mut identity = self.identity.clone();
         identity.add("--workers", &self.workers.to_string());
         identity.add("the hosts", &addresses.join("\n"));
-        let listener = listen(&addresses[process]).map_err(|error| {
-            let help = "check that this address belongs to this machine (--process counts from 0) and that the port is free";
-            Problem::new(format!("cannot listen at {}: {error}", addresses[process]), help)
-        });
+        let listener = listen(&self.hosts, process);
         let problem = listener.as_ref().err().or(folder.as_ref().err()).cloned();
         let own_hello = Hello { process, nonce: RandomState::new().hash_one(process), identity, problem };
         let sockets = self.gather(&Arc::new(own_hello), listener.ok(), waiting)?;
@@ -107,7 +104,7 @@ impl Meeting {
         own_hello: &Arc<Hello>,
         listener: Option<TcpListener>,
         waiting: impl FnOnce(&str),
-    ) -> Result<Vec<Option<TcpStream>>, NotMet> {
+    ) -> Result<Vec<Option<Channel>>, NotMet> {
         let begin = Instant::now();
         let addresses = self.hosts.addresses();
         let patience = if listener.is_some() {
@@ -117,11 +114,12 @@ impl Meeting {
         };
 
         let (found, greeted) = mpsc::channel();
-        let greeter = Greeter { own: Arc::downgrade(own_hello), patience, found };
-        for (process, address) in addresses.iter().cloned().enumerate() {
+        let greeter =
+            Greeter { own: Arc::downgrade(own_hello), hosts: Arc::new(self.hosts.clone()), patience, found };
+        for process in 0..addresses.len() {
             // A process that occupies our port may have been given our number too.
             if process != self.process || listener.is_none() {
-                greeter.spawn(move |greeter| greeter.call(&address));
+                greeter.spawn(move |greeter| greeter.call(process));
             }
         }
 
@@ -147,8 +145,8 @@ impl Meeting {
                 (_, None) => return Ok(sockets),
                 (_, Some(missing)) if is_late => {
                     let message = format!("no response from {missing} within {} s", patience.as_secs_f64());
-                    let help = "run the same command on each host with its own --process, and make sure no firewall blocks \
-                                the ports; --patience SECONDS waits longer";
+                    let help = "run the same command on each host with its own --process, and make sure that all hosts files \
+                                have the same secret and no firewall blocks the ports; --patience SECONDS waits longer";
                     return Err(NotMet::Missing(Problem::new(message, help)));
                 }
                 (_, Some(missing)) => {
@@ -162,7 +160,7 @@ impl Meeting {
         }
     }
 
-    fn missing(&self, sockets: &[Option<TcpStream>]) -> Option<String> {
+    fn missing(&self, sockets: &[Option<Channel>]) -> Option<String> {
         let missing = (0..sockets.len()).filter(|&other| other != self.process && sockets[other].is_none());
         let names: Vec<_> =
             missing.map(|other| format!("process {other} ({})", self.hosts.addresses()[other])).collect();
@@ -197,28 +195,35 @@ fn objection<'a>(
     own_hello.problem.clone().or_else(|| others.find_map(about))
 }
 
-fn listen(address: &str) -> io::Result<TcpListener> {
-    let mut places: Vec<_> = address.to_socket_addrs()?.collect();
-    // Many machines resolve their own name to a loopback address, which other machines cannot reach.
-    if address.parse::<SocketAddr>().is_err() && !address.starts_with("localhost:") {
-        for place in places.iter_mut().filter(|place| place.ip().is_loopback()) {
-            place.set_ip(if place.is_ipv4() {
-                Ipv4Addr::UNSPECIFIED.into()
-            } else {
-                Ipv6Addr::UNSPECIFIED.into()
-            });
-        }
+/// Listens at the address of `process`, and at no other.
+fn listen(hosts: &Hosts, process: usize) -> Result<TcpListener, Problem> {
+    let address = &hosts.addresses()[process];
+    let failed = |error: io::Error| {
+        let help = "check that this address belongs to this machine (--process counts from 0) and that the port is free";
+        Problem::new(format!("cannot listen at {address}: {error}"), help)
+    };
+    let mut places = hosts.resolve(process).map_err(failed)?;
+
+    // Many machines resolve their own name to a loopback address.
+    let is_remote = |other| hosts.resolve(other).is_ok_and(|places| !places.iter().all(is_local));
+    if !is_loopback(address) && places.iter().any(is_local) && (0..hosts.addresses().len()).any(is_remote) {
+        places = reachable_from_outside(address, places)?;
     }
-    let listener = TcpListener::bind(&places[..])?;
-    listener.set_nonblocking(true)?;
+
+    let listener = TcpListener::bind(&places[..]).map_err(failed)?;
+    listener.set_nonblocking(true).map_err(failed)?;
     Ok(listener)
 }
 
-/// One end of a connection.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Side {
-    Caller,
-    Listener,
+/// Drops the loopback addresses from the `places` of a host name.
+fn reachable_from_outside(address: &str, mut places: Vec<SocketAddr>) -> Result<Vec<SocketAddr>, Problem> {
+    places.retain(|place| !is_local(place));
+    if places.is_empty() {
+        let message =
+            format!("{address} is a loopback address on its own machine, so the others cannot reach it");
+        return Err(Problem::new(message, "write that machine's IP address in all hosts files"));
+    }
+    Ok(places)
 }
 
 /// Performs each handshake on its own thread, so that a silent connection blocks no other.
@@ -226,6 +231,7 @@ enum Side {
 struct Greeter {
     /// Expires when the meeting is over.
     own: Weak<Hello>,
+    hosts: Arc<Hosts>,
     patience: Duration,
     found: Sender<Greeted>,
 }
@@ -237,10 +243,10 @@ impl Greeter {
         let _ = thread::Builder::new().spawn(move || work(greeter));
     }
 
-    fn call(&self, address: &str) {
+    fn call(&self, process: usize) {
         let mut pause = POLL_INTERVAL;
         while self.own.strong_count() > 0 {
-            let places = address.to_socket_addrs().into_iter().flatten();
+            let places = self.hosts.resolve(process).into_iter().flatten();
             let mut sockets =
                 places.filter_map(|place| TcpStream::connect_timeout(&place, CONNECT_TIMEOUT).ok());
             if sockets.any(|socket| self.greet(socket, Side::Caller).is_ok()) {
@@ -251,29 +257,67 @@ impl Greeter {
         }
     }
 
-    fn greet(&self, mut socket: TcpStream, side: Side) -> io::Result<()> {
+    fn greet(&self, socket: TcpStream, side: Side) -> io::Result<()> {
+        socket.set_nonblocking(false)?;
+        socket.set_read_timeout(Some(self.patience))?;
+        let mut channel = Channel::establish(socket, side, self.hosts.secret())?;
+
         let own_hello = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
         let text = serde_json::to_vec(&*own_hello)?;
         let process = own_hello.process;
         let nonce = own_hello.nonce;
         drop(own_hello);
-        socket.set_nonblocking(false)?;
-        socket.set_read_timeout(Some(self.patience))?;
-        let length = u16::try_from(text.len()).map_err(io::Error::other)?;
-        socket.write_all(&[&MAGIC[..], &length.to_le_bytes(), &text].concat())?;
-        let mut head = [0; MAGIC.len() + size_of::<u16>()];
-        socket.read_exact(&mut head)?;
-        let Some(&[low, high]) = head.strip_prefix(&MAGIC) else {
-            return Err(io::ErrorKind::InvalidData.into());
-        };
-        let mut text = vec![0; u16::from_le_bytes([low, high]).into()];
-        socket.read_exact(&mut text)?;
-        let other: Hello = serde_json::from_slice(&text)?;
-        // TCP may connect a socket to itself if nothing is listening on the port yet.
+
+        // The first message of the handshake can be replayed, so the listener waits for the caller's `Hello`.
+        if side == Side::Caller {
+            send_hello(&mut channel, &text)?;
+        }
+        let other = receive_hello(&mut channel)?;
+        if side == Side::Listener {
+            send_hello(&mut channel, &text)?;
+        }
+
+        // Two lines of the hosts file may lead to this process.
         if other.nonce == nonce {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }
-        let kept = ((side == Side::Caller) == (process > other.process)).then_some(socket);
-        self.found.send((other, kept)).map_err(io::Error::other)
+        let kept = ((side == Side::Caller) == (process > other.process)).then_some(channel);
+        self.found.send((other, kept)).map_err(|_| io::ErrorKind::TimedOut.into())
+    }
+}
+
+/// Sends a serialized [`Hello`], preceded by its length.
+fn send_hello(channel: &mut Channel, text: &[u8]) -> io::Result<()> {
+    let length = u16::try_from(text.len()).map_err(io::Error::other)?;
+    channel.write_all(&[&length.to_le_bytes(), text].concat())
+}
+
+fn receive_hello(channel: &mut Channel) -> io::Result<Hello> {
+    let mut length = [0; size_of::<u16>()];
+    channel.read_exact(&mut length)?;
+    let mut text = vec![0; u16::from_le_bytes(length).into()];
+    channel.read_exact(&mut text)?;
+    Ok(serde_json::from_slice(&text)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    // Only the resolver of Unix reads `127.1`, which Rust takes for a name, without asking a name server.
+    #[cfg(unix)]
+    #[test]
+    fn a_name_of_a_loopback_address_is_not_widened() {
+        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let hosts = Hosts::parse(&format!("127.1:{port}\nsecret = {}", "x".repeat(32))).unwrap();
+        assert!(listen(&hosts, 0).unwrap().local_addr().unwrap().ip().is_loopback());
+    }
+
+    #[test]
+    fn a_name_that_others_cannot_reach_is_rejected() {
+        let [local, outer]: [SocketAddr; 2] =
+            ["127.0.1.1:1", "192.0.2.1:1"].map(|place| place.parse().unwrap());
+        assert_eq!(reachable_from_outside("left:1", vec![local, outer]), Ok(vec![outer]));
+        assert!(reachable_from_outside("left:1", vec![local]).unwrap_err().help.contains("IP address"));
     }
 }

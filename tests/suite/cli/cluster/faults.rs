@@ -2,18 +2,19 @@
 //!
 //! The tests synchronize on checkpoint files, not on the clock.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use paramcheck_test_support::process::Process;
+use paramcheck_test_support::process::{Process, Watched};
 use paramcheck_test_support::random::Random;
 use paramcheck_test_support::scale;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::super::{Run, file, folder, run};
-use super::{Hosts, together, wait};
+use super::{Hosts, other_executable, together, wait};
 
 /// Nine levels, and a deadlock in the last.
 const SMALL: [&str; 6] =
@@ -241,5 +242,27 @@ fn the_checkpoints_of_another_run_are_rejected_and_kept() {
     }
     assert_reports(&together(&call, 2, 2), 2, "differs in: --workers, the number of processes\n");
     assert!(kept(&folder, 0, 8).is_some());
+    assert_decided(&[run(&call)]);
+}
+
+#[test]
+fn another_executable_rejects_checkpoints_and_leaves_them_intact() {
+    let folder = folder("cluster-another-executable");
+    let call = resuming(&SMALL, &folder);
+    assert_decided(&[run(&call)]);
+    let contents = || {
+        let paths = fs::read_dir(folder.join("process-0")).unwrap().map(|entry| entry.unwrap().path());
+        BTreeMap::from_iter(paths.map(|path| (path.clone(), fs::read(path).unwrap())))
+    };
+    let before = contents();
+
+    let mut other = other_executable(&folder);
+    let runs = wait([other.args(&call).spawn_watched().unwrap()]);
+    fs::remove_file(other.get_program()).unwrap();
+    assert_reports(&runs, 2, "belongs to a run that differs in: the program\n");
+    assert_reports(&runs, 2, "start afresh in another folder");
+    assert_eq!(runs[0].output, "");
+
+    assert!(contents() == before);
     assert_decided(&[run(&call)]);
 }

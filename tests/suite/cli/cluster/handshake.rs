@@ -2,13 +2,12 @@
 
 use std::io::Write;
 use std::net::TcpStream;
-use std::process::{Command, Stdio};
 
 use paramcheck_test_support::process::Watched;
 
 use super::super::{RING, file, folder, run, run_with};
 use super::faults::{assert_reports, until};
-use super::{Hosts, together, wait};
+use super::{Hosts, other_executable, together, wait};
 
 const CALL: [&str; 4] = ["explore", "examples/ring.rs", "--size", "4"];
 
@@ -70,16 +69,10 @@ fn all_reject_one_that_differs() {
 #[test]
 fn another_executable_is_rejected() {
     let hosts = Hosts::new(2);
-    let copy = folder("cluster-executable").join("paramcheck");
-    let usual = hosts.command(&CALL, 1);
-    // A shell makes the copy. If this process wrote the file, another test's child could inherit it open, and
-    // it could not be executed.
-    let mut copying = Command::new("sh");
-    copying.args(["-c", r#"cp "$0" "$1" && echo >> "$1""#]).arg(usual.get_program()).arg(&copy);
-    assert!(copying.status_watched().unwrap().success());
-    let other = Command::new(&copy).args(usual.get_args()).stderr(Stdio::piped()).spawn_watched().unwrap();
+    let mut copy = other_executable(&folder("cluster-executable"));
+    let other = copy.args(hosts.command(&CALL, 1).get_args()).spawn_watched().unwrap();
     assert_reports(&wait([hosts.start(&CALL, 0), other]), 2, "in: the program\n");
-    std::fs::remove_file(copy).unwrap();
+    std::fs::remove_file(copy.get_program()).unwrap();
 }
 
 #[test]
@@ -102,7 +95,7 @@ fn the_wait_for_the_others_ends() {
 #[test]
 fn wrong_calls_are_rejected() {
     let folder = folder("cluster-calls");
-    let good = file(&folder, "good", "a:1\nb:1\n");
+    let good = file(&folder, "good", "127.0.0.1:1\n127.0.0.1:2\n");
     let bad = file(&folder, "bad", "a:1\nb\n");
     for (call, message) in [
         (call(&["--hosts", &bad, "--process", "0"]), "bad:2:1"),
