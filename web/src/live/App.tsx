@@ -36,11 +36,11 @@ function Routed({ loaded, path }: { loaded: Gallery; path: string | null }) {
   useEffect(() => {
     document.title = `${title} · paramcheck`;
   }, [title]);
-  function saved(text: string) {
-    const change = (own: Example) => (own === example ? { ...own, model: { ...own.model, text } } : own);
-    setGallery({ ...gallery, models: gallery.models.map(change) });
+  function setText(text: string) {
+    const change = (own: Example) => (own.path === path ? { ...own, model: { ...own.model, text } } : own);
+    setGallery((latest) => ({ ...latest, models: latest.models.map(change) }));
   }
-  const onSaved = example && gallery.is_writable && gallery.models.includes(example) ? saved : undefined;
-  if (example) return <Workspace key={path} example={example} onSaved={onSaved} />;
+  const hasFile = example && gallery.is_writable && gallery.models.includes(example);
+  if (example) return <Workspace key={path} example={example} onFileText={hasFile ? setText : undefined} />;
   return <Home gallery={{ ...gallery, models }} missing={path} />;
 }

@@ -15,8 +15,8 @@ type CardContent = Pick<Card, "picture" | "verdicts"> & { note?: string };
 const finished = new WeakMap<ModelText, CardContent>();
 
 export function LiveCard({ example }: { example: Example }) {
-  const draft = useMemo(() => draftOf(example.path), [example.path]);
-  const model = draft ?? example.model;
+  const draft = useMemo(() => draftOf(example), [example]);
+  const model = draft?.model ?? example.model;
   const element = useRef<HTMLLIElement>(null);
   const [isVisible, setVisible] = useState(false);
   const [content, setContent] = useState(

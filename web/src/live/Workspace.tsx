@@ -11,38 +11,45 @@ import { download } from "../util/download";
 import { useLoad, useStateOf } from "../util/hooks";
 import { fileName, stem } from "../util/words";
 import { call } from "./client";
-import { draftOf, hasSameText, isSame, keepDraft } from "./drafts";
+import { hasSameText, isSame } from "./drafts";
+import { EditNotices } from "./EditNotices";
 import { linkTo } from "./link";
 import { GALLERY } from "./route";
 import { SettingsView } from "./Settings";
 import { IS_PLAYGROUND } from "./transport";
+import { useDraft } from "./useDraft";
 import { useResults } from "./useResults";
 
 interface Props {
   example: Example;
-  /** Receives the new text of the model's file. It is absent if the model has no file. */
-  onSaved?: (text: string) => void;
+  /** Receives the current text of the model's file. It is absent if the model has no file. */
+  onFileText?: (text: string) => void;
 }
 
-export function Workspace({ example, onSaved }: Props) {
-  const [model, setModel] = useState(() => draftOf(example.path) ?? example.model);
-  const [isKept, setKept] = useState(true);
+export function Workspace({ example, onFileText }: Props) {
+  const edits = useDraft(example);
+  const { model, change } = edits;
   const [showsText, setShowsText] = useState(true);
   const [stepLine, setStepLine] = useState<number | null>(null);
   const results = useResults(model, { evidence: true });
   const report = useReport(model);
   useLayoutEffect(() => void scrollTo(0, 0), []);
-  function change(model: ModelText) {
-    setModel(model);
-    setKept(keepDraft(example.path, isSame(model, example.model) ? null : model));
-  }
   const [failure, setFailure] = useStateOf<Error | undefined>(model, undefined);
   const [link, setLink] = useStateOf<string | null>(model, null);
   async function save() {
-    const request = { path: example.path, before: example.model.text, text: model.text };
-    const { text } = await call("save", request, new AbortController().signal);
-    // The draft stays, because the text may have been edited in the meantime.
-    onSaved?.(text);
+    const { signal } = new AbortController();
+    const before = example.model.text;
+    try {
+      const { text } = await call("save", { path: example.path, before, text: model.text }, signal);
+      edits.setBase(text);
+      onFileText?.(text);
+    } catch (error) {
+      // If the file has changed, the user has to see its new text to decide which version to keep.
+      const { models } = await call("gallery", {}, signal);
+      const text = models.find(({ path }) => path === example.path)?.model.text;
+      if (text === undefined || text === before) throw error;
+      onFileText?.(text);
+    }
   }
   async function share() {
     const address = await linkTo(model);
@@ -53,17 +60,17 @@ export function Workspace({ example, onSaved }: Props) {
   return (
     <div class="workspace">
       <Header title={fileName(example.path)} home={GALLERY}>
-        {onSaved && (
+        {onFileText && (
           <Button
             class="primary"
-            isDisabled={hasSameText(model, example.model)}
+            isDisabled={edits.hasConflict || hasSameText(model, example.model)}
             onClick={() => save().catch(setFailure)}
           >
             Save
           </Button>
         )}
         {IS_PLAYGROUND && <button onClick={share}>Copy link</button>}
-        <Button isDisabled={isSame(model, example.model)} onClick={() => change({ ...example.model })}>
+        <Button isDisabled={isSame(model, example.model)} onClick={edits.revert}>
           Revert
         </Button>
         <button onClick={() => setShowsText(!showsText)}>{showsText ? "Hide editor" : "Show editor"}</button>
@@ -81,11 +88,7 @@ export function Workspace({ example, onSaved }: Props) {
           />
         </section>
         <section class="results" aria-label="Results">
-          {!isKept && (
-            <p class="notice failure" role="alert">
-              The browser cannot store these edits. Download the model before you reload.
-            </p>
-          )}
+          <EditNotices edits={edits} original={example.model} />
           <Failure error={failure ?? report.error} />
           {link && (
             <label class="notice row">

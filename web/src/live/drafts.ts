@@ -25,9 +25,36 @@ function store(key: string, value: unknown): boolean {
   }
 }
 
-export const draftOf = (path: string) => load<ModelText>(`draft:${path}`);
+/** An edited model. */
+export interface Draft {
+  model: ModelText;
+  /** The text from which the edits started. If the file has another text, someone else has changed it. */
+  base: string;
+}
 
-export const keepDraft = (path: string, model: ModelText | null) => store(`draft:${path}`, model);
+/** Returns the stored edits, if they differ from the example. */
+export function draftOf({ path, model }: Example): Draft | null {
+  const stored = load<Draft>(`edits:${path}`);
+  const draft = stored && rebased(stored, model);
+  return draft && !isSame(draft.model, model) ? draft : null;
+}
+
+export const keepDraft = (path: string, draft: Draft | null) => store(`edits:${path}`, draft);
+
+export const discardedOf = (path: string) => load<Draft>(`discarded:${path}`);
+
+export const keepDiscarded = (path: string, draft: Draft | null) => store(`discarded:${path}`, draft);
+
+export const isBasedOn = (draft: Draft, original: ModelText) => isSameText(draft.base, original.text);
+
+/** Moves a draft to the current text of its file, unless that would lose a change to either. */
+export function rebased(draft: Draft, original: ModelText): Draft {
+  const { text } = original;
+  if (isBasedOn(draft, original)) return draft;
+  if (hasSameText(draft.model, original)) return { model: draft.model, base: text };
+  if (isSameText(draft.model.text, draft.base)) return { model: { ...draft.model, text }, base: text };
+  return draft;
+}
 
 export const ownModels = () => load<Example[]>("own") ?? [];
 
@@ -40,8 +67,9 @@ export function addOwn(model: ModelText, description: string): string {
 }
 
 /** The editor does not keep line endings. */
-export const hasSameText = (a: ModelText, b: ModelText) =>
-  a.text.replaceAll("\r\n", "\n") === b.text.replaceAll("\r\n", "\n");
+const isSameText = (a: string, b: string) => a.replaceAll("\r\n", "\n") === b.replaceAll("\r\n", "\n");
+
+export const hasSameText = (a: ModelText, b: ModelText) => isSameText(a.text, b.text);
 
 export const isSame = (a: ModelText, b: ModelText) =>
   hasSameText(a, b) && formatSettings(a) === formatSettings(b);

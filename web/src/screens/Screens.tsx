@@ -7,13 +7,14 @@ import type { Results } from "../live/useResults";
 import { Failure, Loaded } from "../parts/Loaded";
 import { Tabs } from "../parts/Tabs";
 import { Figures } from "../picture/Figure";
-import { useLoad, useStateOf } from "../util/hooks";
+import { useLoad } from "../util/hooks";
 import { Crosscheck } from "./Crosscheck";
 import { Formula } from "./Formula";
 import { Pictures } from "./Pictures";
 import { Simulator } from "./Simulator";
 import { Status } from "./Status";
-import { START, type Simulation } from "./useSimulation";
+import { useResumed } from "./useResumed";
+import type { Simulation } from "./useSimulation";
 import { Verdicts } from "./Verdicts";
 
 const NAMES = ["Verdicts", "Pictures", "Simulate", "Formula", "Cross-check"] as const;
@@ -24,7 +25,6 @@ const PICTURES_DELAY_MS = 250;
 export function Screens({ model, results }: { model: ModelText; results: Results }) {
   const [screen, setScreen] = useState<(typeof NAMES)[number]>("Verdicts");
   const [open, setOpen] = useState<string | null>(null);
-  const [simulation, setSimulation] = useStateOf(model, START);
   const { about } = results;
   const drawn = useLoad(
     (signal) => call("model", { model }, signal),
@@ -34,6 +34,7 @@ export function Screens({ model, results }: { model: ModelText; results: Results
   const sizes = drawn.value?.sizes ?? [];
   const defaultBounds = drawn.value?.bounds ?? [];
   const hasErrors = about?.title === null;
+  const session = useResumed(model, screen === "Simulate" && !hasErrors);
   const missing = about ? missingParameters(model, about) : [];
 
   // A button that switches screens is unmounted with its screen, so the focus must be moved.
@@ -42,7 +43,7 @@ export function Screens({ model, results }: { model: ModelText; results: Results
     if (screen === "Simulate") box.current?.querySelector<HTMLElement>("[aria-selected=true]")?.focus();
   }, [screen]);
   function simulate(simulation: Simulation) {
-    setSimulation(simulation);
+    session.choose(simulation);
     setScreen("Simulate");
   }
 
@@ -67,13 +68,20 @@ export function Screens({ model, results }: { model: ModelText; results: Results
     ),
     Pictures: <Pictures model={model} sizes={sizes} defaultBounds={defaultBounds} />,
     Simulate: (
-      <Simulator
-        model={model}
-        sizes={sizes}
-        defaultBounds={defaultBounds}
-        simulation={simulation}
-        onSimulation={setSimulation}
-      />
+      <div class="stack loaded" aria-busy={session.isPending} inert={session.isPending}>
+        {session.isRestarted && (
+          <p class="notice" role="status">
+            Your run does not fit the edited model. It returns if you undo the edit before you take a step.
+          </p>
+        )}
+        <Simulator
+          model={session.model}
+          sizes={sizes}
+          defaultBounds={defaultBounds}
+          simulation={session.simulation}
+          onSimulation={session.choose}
+        />
+      </div>
     ),
     Formula: <Formula model={model} properties={safety.map(({ property }) => property)} sizes={sizes} />,
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,

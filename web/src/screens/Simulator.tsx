@@ -1,19 +1,37 @@
 /** The simulator: choose steps in the picture or from a list, undo, take random steps, or load a trace. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { ModelText, StepResponse } from "../api";
+import type { ModelText, StepResponse, Trace } from "../api";
+import { call } from "../live/client";
 import { type Bound, BoundControls, type Bounds, boundsOf } from "../parts/bounds";
 import { Button, FileButton, SizeControl } from "../parts/controls";
 import { CountControls } from "../parts/counts";
 import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
 import { StepText } from "../run/StepList";
-import { useStateOf } from "../util/hooks";
+import { useLoad, useStateOf } from "../util/hooks";
 import { stem } from "../util/words";
 import { shortened, useSimulation, type Simulation } from "./useSimulation";
 
 const RANDOM_STEPS = 10;
 
 type Move = StepResponse["enabled"][number];
+
+interface TraceFile {
+  name: string;
+  text: string;
+}
+
+/** Parses a trace. The server checks its contents. */
+function traceOf({ name, text }: TraceFile): Trace {
+  let trace: Trace | null;
+  try {
+    trace = JSON.parse(text);
+  } catch {
+    throw new Error(`\`${name}\` is not a trace: it is not JSON.`);
+  }
+  if (trace === null) throw new Error(`\`${name}\` is not a trace: it is empty.`);
+  return trace;
+}
 
 export function Simulator({
   model,
@@ -31,7 +49,8 @@ export function Simulator({
   const { whole, here, position, setPosition } = useSimulation(model, simulation);
   const [pointed, setPointed] = useStateOf<Move | null>(here.value, null);
   const [matching, setMatching] = useStateOf<Move[] | null>(here.value, null);
-  const [unreadable, setUnreadable] = useStateOf<Error | undefined>(simulation, undefined);
+  const [file, setFile] = useStateOf<TraceFile | null>(simulation, null);
+  const opening = useLoad(file ? (signal) => open(file, signal) : null, [file]);
   const response = whole.value;
   const run = response?.run;
   const isReady = response !== undefined && !here.isPending;
@@ -60,12 +79,11 @@ export function Simulator({
     if (matches.length === 1) take(enabled.indexOf(matches[0]!));
     else setMatching(matches.length > 0 ? matches : null);
   }
-  function load(name: string, text: string) {
-    try {
-      onSimulation({ trace: JSON.parse(text) });
-    } catch {
-      setUnreadable(new Error(`\`${name}\` is not a trace: it is not JSON.`));
-    }
+  /** Replaces the run with a trace, but only once the server has accepted it. */
+  async function open(file: TraceFile, signal: AbortSignal) {
+    const trace = traceOf(file);
+    await call("step", { model, trace }, signal);
+    if (!signal.aborted) onSimulation({ trace });
   }
 
   const marks = { enabled: (matching ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
@@ -123,9 +141,9 @@ export function Simulator({
           </>
         )}
       </Loaded>
-      <Failure error={unreadable} />
+      <Failure error={opening.error} />
       <div class="row controls">
-        <FileButton text="Open a trace" onFile={load} />
+        <FileButton text="Open a trace" onFile={(name, text) => setFile({ name, text })} />
         {run && <TraceButton run={run} name={stem(model.name)} />}
       </div>
     </>
