@@ -109,7 +109,9 @@ export function Induction({ summary, state, facts, violated, isReachable }: Show
       <h3>{capitalized(kindOf(isReachable))}</h3>
       <p>
         <Prose text={capitalized(summary)} />.
-        {!isReachable && <Prose text={` This state satisfies all invariants${exceptions}, but may be unreachable.`} />}
+        {!isReachable && (
+          <Prose text={` This state satisfies all invariants${exceptions}, but may be unreachable.`} />
+        )}
         {state.some((row) => row.variables.some((cell) => cell.is_initial_element)) &&
           " Array elements that are not shown have their initial values."}
       </p>
