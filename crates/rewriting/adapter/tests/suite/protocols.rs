@@ -60,7 +60,8 @@ fn load(source: &Arc<SourceFile>) -> Box<dyn Model> {
 
 /// The text of a model in an export format.
 fn emit(model: &dyn Model, format: &str) -> String {
-    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
+    let about = About { engine: (format == "lts").then_some("mcrl2"), ..About::default() };
+    String::from_utf8(model.emit(format, &about, &Budget::unlimited()).unwrap()).unwrap()
 }
 
 /// The model of the instances with these sizes.

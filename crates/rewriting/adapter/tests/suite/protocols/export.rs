@@ -82,8 +82,10 @@ fn spin_and_nusmv_agree_on_the_cases() {
         let selection = Selection::Numbered { size: interesting_size(&case), number: 1 };
         let mut model = load(&case.source).family().unwrap().select(&selection, None, &budget).unwrap();
         let results = check(&mut *model, None).unwrap();
+        // A runtime error makes an export fail for every property.
         let is_violated = |property: &str| {
-            results.iter().any(|it| it.property.name == property && it.verdict() == Verdict::Violated)
+            let mut violated = results.iter().filter(|it| it.verdict() == Verdict::Violated);
+            violated.any(|it| it.property.name == property || it.property.name == "fault")
         };
         let assert_verdicts = |found: &[(String, bool)]| {
             let expected = found.iter().map(|(name, _)| (name.clone(), is_violated(name))).collect_vec();

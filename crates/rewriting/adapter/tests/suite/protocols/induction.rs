@@ -555,6 +555,8 @@ fn open_for_z3(text: &str, property: &str) -> Vec<String> {
     let about = About { properties: &named(&*model, property), ..About::default() };
     let script = String::from_utf8(model.emit("smt", &about, &Budget::unlimited()).unwrap()).unwrap();
     assert!(script.contains("No proof was found"), "{script}");
+    // The queries about runtime errors follow those of the property.
+    let script = script.split("; The property holds only if").next().unwrap();
 
     let (titles, commands): (Vec<_>, Vec<_>) = script.lines().partition(|line| line.starts_with("(echo"));
     let mut session = Session::new();

@@ -96,7 +96,9 @@ fn a_list_of_hidden_labels_is_not_split_inside_arguments() {
         action put(a: 0..1, b: 0..1) { n := a + b; } action reset() { n := 0; }";
     let model = pair(text).unwrap();
     let labels = |hidden: &[String]| -> BTreeSet<String> {
-        let lts = model.emit("lts", &About { hidden, ..About::default() }, &Budget::unlimited()).unwrap();
+        let lts = model
+            .emit("lts", &About { hidden, engine: Some("mcrl2"), ..About::default() }, &Budget::unlimited())
+            .unwrap();
         String::from_utf8(lts).unwrap().split('"').skip(1).step_by(2).map(str::to_owned).collect()
     };
 
@@ -110,7 +112,7 @@ fn a_list_of_hidden_labels_is_not_split_inside_arguments() {
 fn the_bounds_are_hidden_only_by_name() {
     let text = "component P { } system many P; var n: nat = 0; action up(k: nat) when k == n + 1 { n := k; }";
     for (name, is_kept) in [("3", true), ("up", true), ("may_exceed", false), ("may_exceed(nat=3)", false)] {
-        let about = About { hidden: &[name.to_owned()], ..About::default() };
+        let about = About { hidden: &[name.to_owned()], engine: Some("mcrl2"), ..About::default() };
         let lts = pair(text).unwrap().emit("lts", &about, &Budget::unlimited()).unwrap();
         assert_eq!(String::from_utf8(lts).unwrap().contains("may_exceed"), is_kept, "{name}");
     }
