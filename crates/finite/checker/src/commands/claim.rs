@@ -77,10 +77,8 @@ impl Builder<'_> {
 
         // An automaton that accepts nothing has no initial state, so it starts in an extra state without transitions.
         let dead = automaton.states.len() as i64;
-        let mut initial = automaton.initial.iter().map(|state| i64::from(*state)).collect_vec();
-        if initial.is_empty() || seeks_faults {
-            initial.push(dead);
-        }
+        let initial =
+            automaton.initial.iter().map(|state| i64::from(*state)).pad_using(1, |_| dead).collect();
         let state =
             self.encoder.state_variable(Variable::shared("claim at".to_owned(), (0, dead.max(1)), initial));
         let is_due = self.encoder.flag("claim is due".to_owned());
@@ -94,15 +92,15 @@ impl Builder<'_> {
             }
         };
 
-        // The automaton blocks the runs that satisfy the property. The extra state follows them to their runtime errors.
+        // A run that blocks the automaton may still have a runtime error, so it goes on in the extra state.
         if seeks_faults {
-            let draft = Draft {
-                label: "claim is ignored".to_owned(),
-                guard: is(state, dead),
-                assignments: letter.iter().map(|flag| (*flag, FALSE)).collect(),
-                meaning: Meaning::Nothing,
-            };
-            observer.reads.push((draft, 0));
+            let can_read = any(observer.reads.iter().map(|(read, _)| read.guard.clone()));
+            let mut assignments = letter.iter().map(|flag| (*flag, FALSE)).collect_vec();
+            assignments.push((state, number(dead)));
+            let label = "claim is blocked".to_owned();
+            observer
+                .reads
+                .push((Draft { label, guard: not(can_read), assignments, meaning: Meaning::Nothing }, 0));
         }
 
         for draft in self.encoder.preferences() {
