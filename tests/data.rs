@@ -22,6 +22,7 @@ fn main() -> ExitCode {
         #[cfg(unix)]
         ("transcripts", data::transcripts::tests()),
         ("certificates", data::certificates::tests()),
+        ("stored", data::stored::tests()),
         ("children", data::children::tests()),
         ("commands", data::commands::tests()),
         ("outputs", data::outputs::tests()),
@@ -48,6 +49,7 @@ mod data {
     pub(crate) mod needed;
     pub(crate) mod outputs;
     pub(crate) mod programs;
+    pub(crate) mod stored;
     #[cfg(unix)]
     pub(crate) mod transcripts;
     pub(crate) mod variants;
