@@ -1109,7 +1109,7 @@ export type Trace = {
 /** The reason for an unknown verdict. */
 export type Unknown = {
   /** The machine-readable reason. */
-  reason: "time-limit" | "memory-limit" | "interrupted" | "work-limit" | "lost-process" | "state-limit" | "bounded" | "inconclusive" | "runtime-error" | "unsupported" | "engine-failed";
+  reason: "time-limit" | "memory-limit" | "interrupted" | "work-limit" | "lost-process" | "state-limit" | "bounded" | "inconclusive" | "runtime-error" | "vacuous" | "unsupported" | "engine-failed";
   /** The reason and any partial result, as a phrase: `no counterexample with up to 5 Cache`. */
   text: string;
 };

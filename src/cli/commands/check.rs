@@ -167,11 +167,14 @@ impl Arguments {
         if self.certificate.is_some() && is_concrete {
             return Err(needs_all_sizes().into());
         }
-        session.header(&subject)?;
         if properties.is_empty() {
-            session
-                .note("the model declares no property; select one with --property, or try --error deadlock");
+            let message =
+                format!("{} declares no property, so there is nothing to check", subject.source.name);
+            return Err(
+                Failure::invalid(message, "select one with --property, or try --error deadlock").into()
+            );
         }
+        session.header(&subject)?;
         self.decide(session, input, &Prepared { subject, defaults }, &properties, cluster, trace_path)
     }
 

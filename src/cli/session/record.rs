@@ -200,7 +200,9 @@ impl Record {
         // An outcome does not say which of the model's fairness declarations a proof has assumed.
         let may_hide_fairness =
             matches!(property.kind, Kind::Liveness | Kind::Ltl) && scope.settings.fairness.is_none();
-        let is_complete = |outcome: &Outcome| *outcome == Outcome::Violated || !may_hide_fairness;
+        let is_complete = |outcome: &Outcome| {
+            *outcome == Outcome::Violated || !may_hide_fairness && property.vacuity.is_none()
+        };
         let status = match PROGRESS.outcome(&property.name).filter(is_complete) {
             None => {
                 return Some(CheckResult::new(property.clone(), scope.clone(), Unknown::from(stop).into()));

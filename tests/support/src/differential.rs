@@ -195,7 +195,7 @@ impl Comparison<'_> {
 
     /// Runs an engine. `fault` is decided alone, so that its search is complete.
     fn results(&self, engine: &str, options: &Options<'_>) -> Vec<(PropertyId, CheckResult)> {
-        let plan = Plan { engines: &[engine], ..Plan::default() };
+        let plan = Plan { engines: &[engine], ..Plan::for_truth() };
         let mut results = Vec::new();
         for ids in [self.ids.as_slice(), self.fault.as_slice()] {
             let decided = check_all(self.model, ids, &plan, options, &Budget::unlimited());

@@ -42,7 +42,7 @@ pub fn deadlock(
     let mut model = model(languages, source, &Settings::default(), size).unwrap();
     let request = paramcheck_driver::Request { text: "deadlock".to_owned(), kind: None };
     let ids = select(&mut *model, &[request]).properties;
-    let plan = Plan { engines, ..Plan::default() };
+    let plan = Plan { engines, ..Plan::for_truth() };
     check_all(&*model, &ids, &plan, &Options::default(), &Budget::unlimited()).unwrap().remove(0).unwrap()
 }
 

@@ -166,6 +166,11 @@ impl Progress {
         self.outcomes().insert(property.to_owned(), outcome);
     }
 
+    /// Forgets the verdict on `property`, which has been withdrawn.
+    pub fn forget(&self, property: &str) {
+        self.outcomes().remove(property);
+    }
+
     /// Returns the recorded verdict on `property`.
     pub fn outcome(&self, property: &str) -> Option<Outcome> {
         self.outcomes().get(property).copied()

@@ -8,6 +8,7 @@
 mod engines;
 mod slice;
 mod strategy;
+mod vacuity;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -20,6 +21,8 @@ use paramcheck_interface::{
     Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Reason, Status, Verdict,
 };
 use paramcheck_text::diagnostic::Diagnostic;
+use vacuity::VacuityTest;
+pub use vacuity::has_no_initial_step;
 
 use crate::select::{find, property};
 
@@ -57,6 +60,16 @@ pub struct Plan<'a> {
     pub order: Order,
     /// Whether [`Family::advise`](paramcheck_interface::Family::advise) adds advice to the results.
     pub with_advice: bool,
+    /// Whether a property that holds vacuously counts as proved. That is for callers which need only its truth value, and
+    /// show the verdict to no user.
+    pub keeps_vacuous_proofs: bool,
+}
+
+impl Plan<'_> {
+    /// Returns the default plan for a caller that needs only the truth value of each property.
+    pub fn for_truth() -> Self {
+        Plan { keeps_vacuous_proofs: true, ..Plan::default() }
+    }
 }
 
 /// The order in which properties are decided. Verdicts do not depend on it, unless a limit is reached.
@@ -103,6 +116,7 @@ pub fn check(
         options,
         budget,
         events,
+        vacuity: VacuityTest::new(model, &requested),
         requested,
         finished: BTreeSet::new(),
         unrequested: BTreeSet::new(),
@@ -158,6 +172,19 @@ pub fn check_with_defaults(
     budget: &Budget,
 ) -> Result<Vec<CheckResult>, Failure> {
     Ok(check_all(model, properties, &Plan::default(), options, budget)?.into_iter().try_collect()?)
+}
+
+/// Like [`check_with_defaults`], but a property that holds vacuously counts as proved; see [`Plan::keeps_vacuous_proofs`].
+///
+/// # Errors
+/// See [`check_with_defaults`].
+pub fn check_truth(
+    model: &dyn Model,
+    properties: &[PropertyId],
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<CheckResult>, Failure> {
+    Ok(check_all(model, properties, &Plan::for_truth(), options, budget)?.into_iter().try_collect()?)
 }
 
 /// Like [`check_with_defaults`], but for one property.
@@ -227,6 +254,7 @@ struct Results<'a, 'b> {
     budget: &'a Budget,
     events: &'b mut dyn FnMut(CheckEvent<'_>),
     requested: BTreeSet<PropertyId>,
+    vacuity: VacuityTest<'a>,
     /// The requested properties whose verdicts have been sent.
     finished: BTreeSet<PropertyId>,
     /// The other properties whose violations have been sent.
@@ -417,6 +445,16 @@ impl Results<'_, '_> {
         self.blames_runtime_error |=
             matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::RuntimeError);
 
+        if result.verdict() == Verdict::Proved
+            && self.requested.contains(&id)
+            && !self.plan.keeps_vacuous_proofs
+        {
+            result = self.vacuity.apply(result, self.budget);
+        }
+        // More effort would not help a property that is true.
+        let is_open =
+            matches!(&result.status, Status::Unknown { unknown } if unknown.reason != Reason::Vacuous);
+
         match result.verdict() {
             // A property that was not requested can be part of several searches, but is reported once.
             Verdict::Violated if !self.requested.contains(&id) && !self.unrequested.insert(id) => return,
@@ -439,7 +477,7 @@ impl Results<'_, '_> {
         });
         self.warnings.extend_from_slice(&result.warnings);
         if let Some(skipped) = self.options.skip
-            && result.verdict() == Verdict::Unknown
+            && is_open
             && self.model.enclosing_family().is_some()
         {
             let names = skipped.split(',').unique().map(|name| format!("`{name}`")).join(", ");
@@ -448,7 +486,7 @@ impl Results<'_, '_> {
         (self.events)(CheckEvent::Verdict(id, &result));
 
         if self.plan.with_advice
-            && result.verdict() == Verdict::Unknown
+            && is_open
             && let Some(family) = self.model.family()
         {
             family.advise(&mut result, self.options);

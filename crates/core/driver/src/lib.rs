@@ -23,7 +23,8 @@ pub mod text;
 mod walk;
 
 pub use check::{
-    ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, check_one, check_with_defaults, share,
+    ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, check_one, check_truth, check_with_defaults,
+    has_no_initial_step, share,
 };
 pub use confirm::{Confirmed, Ending, Guided, Outline, RuntimeError, confirm};
 pub use declaration::Declaration;

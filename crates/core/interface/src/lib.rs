@@ -27,7 +27,7 @@ pub use family::{
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
 pub use model::{
     About, Checker, Decided, Defined, Inclusion, Kind, Model, Picture, Property, PropertyId, StateSpace,
-    Summary, WithSimulator,
+    Summary, Vacuity, WithSimulator,
 };
 pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
 pub use result::{

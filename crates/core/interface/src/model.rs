@@ -70,6 +70,11 @@ pub trait Model: Send + Sync {
         Ok(Vec::new())
     }
 
+    /// Whether it is certain that no step is enabled in any initial state. The test is brief, so `false` implies nothing.
+    fn takes_no_step(&self, _budget: &Budget) -> bool {
+        false
+    }
+
     /// Returns the number of agents or components of a concrete system. It estimates the cost of one state.
     fn agents(&self) -> usize {
         1
@@ -173,6 +178,25 @@ pub struct Property {
     /// The policy for checking the property when the user has not selected it.
     #[serde(skip)]
     pub inclusion: Inclusion,
+    /// The reason why a proof of the property would say nothing, if one is known. An engine may add it to its result.
+    #[serde(skip)]
+    pub vacuity: Option<Box<Vacuity>>,
+}
+
+/// The reason why a property holds without saying what it seems to. The driver reports its proof as *unknown*.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Vacuity {
+    /// A clause such as "the left side of `~>` is never true".
+    pub reason: String,
+    /// The way to a verdict that means something.
+    pub hint: String,
+}
+
+impl Vacuity {
+    /// Creates the value of [`Property::vacuity`].
+    pub fn new(reason: impl Into<String>, hint: impl Into<String>) -> Box<Self> {
+        Box::new(Vacuity { reason: reason.into(), hint: hint.into() })
+    }
 }
 
 impl Property {
@@ -183,7 +207,15 @@ impl Property {
         formula: impl Into<String>,
         inclusion: Inclusion,
     ) -> Self {
-        Property { name: name.into(), kind, formula: formula.into(), span: None, group: 0, inclusion }
+        Property {
+            name: name.into(),
+            kind,
+            formula: formula.into(),
+            span: None,
+            group: 0,
+            inclusion,
+            vacuity: None,
+        }
     }
 }
 

@@ -409,6 +409,8 @@ pub enum Reason {
     Inconclusive,
     /// The model has a runtime error, so its behavior is not fully defined.
     RuntimeError,
+    /// The property holds for a trivial reason, such as a premise that is never true, or instances without an initial state.
+    Vacuous,
     /// The engine does not support this model or property.
     Unsupported,
     /// An external verifier or solver is missing or has failed.

@@ -21,6 +21,7 @@
 
 pub mod parser;
 mod print;
+mod vacuity;
 
 use std::cell::RefCell;
 use std::convert::Infallible;

@@ -75,6 +75,7 @@ pub fn to_result<V>(
         elapsed,
         remarks,
         mut details,
+        vacuity,
         warning,
         transcript,
     } = finding;
@@ -87,7 +88,8 @@ pub fn to_result<V>(
         Status::Unknown(unknown) => unknown.into(),
     };
     details.extend(is_alone.then(Detail::not_distributed));
-    let result = CheckResult::new(property.clone(), scope, status);
+    let mut result = CheckResult::new(property.clone(), scope, status);
+    result.property.vacuity = result.property.vacuity.or(vacuity);
     let warnings = Vec::from_iter(warning);
     Ok(CheckResult { remarks, details, elapsed, warnings, transcript, holds_unless_faulty, ..result })
 }

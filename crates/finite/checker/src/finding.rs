@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use paramcheck_base::limits::{Budget, Outcome};
 use paramcheck_explicit::result::Incomplete;
-use paramcheck_interface::{Assumption, Bug, Detail, Reason, Unknown};
+use paramcheck_interface::{Assumption, Bug, Detail, Reason, Unknown, Vacuity};
 use paramcheck_program::triple::NotEncoded;
 use paramcheck_text::diagnostic::Diagnostic;
 
@@ -70,6 +70,8 @@ pub struct Finding<V> {
     pub remarks: Vec<String>,
     /// Results that only this engine has.
     pub details: Vec<Detail>,
+    /// The reason why the proof says nothing, if the review has found one.
+    pub vacuity: Option<Box<Vacuity>>,
     /// A warning about the model.
     pub warning: Option<Diagnostic>,
     /// The input and output of another verifier.
@@ -120,6 +122,7 @@ impl<V> Finding<V> {
             elapsed: Duration::ZERO,
             remarks: Vec::new(),
             details: Vec::new(),
+            vacuity: None,
             warning: None,
             transcript: String::new(),
         }
@@ -152,6 +155,7 @@ impl<V> Finding<V> {
             elapsed: self.elapsed,
             remarks: self.remarks,
             details: self.details,
+            vacuity: self.vacuity,
             warning: self.warning,
             transcript: self.transcript,
         }

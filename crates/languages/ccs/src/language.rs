@@ -1,5 +1,6 @@
 //! CCS processes and choreographies. Both are lowered to the same terms, so they differ only in their syntax.
 
+mod claims;
 mod comparison;
 mod editor;
 mod emit;
@@ -12,6 +13,7 @@ mod positions;
 mod semantics;
 mod text;
 mod translation;
+mod vacuity;
 
 use std::path::Path;
 use std::sync::Arc;

@@ -12,6 +12,7 @@ mod pictures;
 mod semantics;
 mod trace;
 mod undefined;
+mod vacuity;
 
 use std::sync::{Arc, OnceLock};
 
@@ -144,6 +145,10 @@ impl Model for LabsModel {
 
     fn define(&mut self, text: &SourceFile, _: Option<Kind>) -> Defined {
         self.define_property(&text.text)
+    }
+
+    fn takes_no_step(&self, budget: &Budget) -> bool {
+        paramcheck_driver::has_no_initial_step(self, budget)
     }
 
     fn agents(&self) -> usize {

@@ -26,7 +26,7 @@ use crate::model::RewritingModel;
 use crate::model::instance::{self, Selected, parse_marking};
 use crate::model::title::title;
 use crate::results::conclusion::{Concluder, Engine};
-use crate::results::{advice, certificate, default_bounds, explain};
+use crate::results::{advice, certificate, default_bounds, explain, vacuity};
 use crate::semantics::Reference;
 use crate::{exports, pictures};
 
@@ -55,6 +55,10 @@ impl Model for RewritingModel {
 
     fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
         self.add_defined(text, kind)
+    }
+
+    fn takes_no_step(&self, budget: &Budget) -> bool {
+        vacuity::steps::takes_no_step(self, budget)
     }
 
     fn agents(&self) -> usize {

@@ -25,7 +25,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::lower;
 use paramcheck_rewriting_protocol::model::{Expr, Pinned, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
-use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -223,20 +223,18 @@ impl RewritingModel {
 
     /// Records the granted fairness in the scope of a result.
     pub(crate) fn state_fairness(&self, temporal: &Temporal, scope: &mut Scope) {
-        let assumption = self.subject().assumption(temporal);
-        scope.settings.fairness = self.level_of(temporal, &assumption);
-        if let Assumption::PerAction(granted) = &assumption {
-            scope.has_mixed_fairness = *granted != granted.throughout(strongest(granted));
-        }
+        let granted = self.subject().assumption();
+        scope.settings.fairness = self.level_of(temporal, &granted);
+        scope.has_mixed_fairness = granted != granted.throughout(strongest(&granted));
     }
 
-    /// The fairness level that a result under `assumption` states: the strongest that any action has.
-    pub(crate) fn level_of(&self, temporal: &Temporal, assumption: &Assumption) -> Option<Level> {
-        match (temporal, assumption) {
-            _ if temporal.is_possibility() => None,
-            (_, Assumption::PerAction(fairness)) => Some(level(strongest(fairness))),
-            (_, Assumption::PerComponent(_)) => self.core.settings.fairness,
-        }
+    /// The fairness level that a result under `assumption` states: the strongest that any action has. An LTL formula
+    /// often has no use for fairness, so its result mentions none unless the model or the user does.
+    pub(crate) fn level_of(&self, temporal: &Temporal, assumption: &live::Fairness) -> Option<Level> {
+        let is_mentioned =
+            self.core.settings.fairness.is_some() || self.protocol.fairness != live::Fairness::default();
+        let is_stated = !temporal.is_possibility() && (is_mentioned || !matches!(temporal, Temporal::Ltl(_)));
+        is_stated.then(|| level(strongest(assumption)))
     }
 
     /// Words a mistake that an instance has revealed.

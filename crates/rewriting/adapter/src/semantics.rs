@@ -297,7 +297,7 @@ impl<'a> Reference<'a> {
             run: Counterexample { initial: run.initial.values.clone(), steps: run.steps.clone() },
             loop_from: if let End::Loop { from } = run.end { Some(from) } else { None },
         };
-        let assumption = self.model.subject().assumption(temporal);
+        let assumption = self.model.subject().assumption();
         let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
         let bound = witnesses::obligations_with(self.instance, temporal, given);
         for (position, obligation) in obligations.iter().enumerate() {

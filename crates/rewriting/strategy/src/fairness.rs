@@ -1,7 +1,6 @@
 //! The fairness under which a property is checked, and the weaker levels that are tried before it.
 
 use paramcheck_interface::Fairness as Level;
-use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 
 /// The fairness of each action, if the model declares `written` and the user asks for `choice`. Actions that
@@ -16,17 +15,6 @@ pub fn strength(level: Level) -> Strength {
         Level::None => Strength::Progress,
         Level::Weak => Strength::Weak,
         Level::Strong => Strength::Strong,
-    }
-}
-
-/// The assumption for LTL properties. It is [`granted`] if the model declares any fairness. Otherwise, `choice` applies
-/// to each component.
-pub fn ltl_assumption(choice: Option<Level>, written: &Fairness) -> Assumption {
-    let granted = granted(choice, written);
-    if written.named.is_empty() && written.otherwise == Default::default() {
-        Assumption::PerComponent(strongest(&granted))
-    } else {
-        Assumption::PerAction(granted)
     }
 }
 

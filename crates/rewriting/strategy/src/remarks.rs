@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_protocol::temporal::Assumption;
-use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 
 use crate::Status;
@@ -34,8 +33,7 @@ pub fn weaker_levels(
 ) -> BTreeMap<Strength, Option<RewritingTree>> {
     let mut levels = BTreeMap::new();
     for assumption in Query::with_all_levels(problem.subject, task.id).assumptions {
-        let Assumption::PerAction(fairness) = &assumption else { continue };
-        let level = strongest(fairness);
+        let level = strongest(&assumption);
         if level >= strength {
             break;
         }
@@ -66,7 +64,7 @@ pub fn more_fairness(
             continue;
         }
 
-        let assumption = Assumption::PerAction(fairness);
+        let assumption = fairness;
         let mut query = problem.query(task);
         query.assumptions = vec![assumption.clone()];
         violating = match problem.search_instance(tree, query, 10 * STATES, budget).ok()? {
@@ -85,7 +83,7 @@ pub fn more_fairness(
 fn smallest_violation(
     problem: &Problem<'_>,
     task: &Task<'_>,
-    assumption: Assumption,
+    assumption: Fairness,
     budget: &Budget,
 ) -> Option<RewritingTree> {
     let mut queries = [problem.query(task)];

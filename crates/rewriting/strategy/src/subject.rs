@@ -11,8 +11,9 @@ use paramcheck_rewriting_protocol::model::{BUILT_IN_LEMMA, Initial};
 use paramcheck_rewriting_protocol::model::{Expr, Pinned, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Fault;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
+use paramcheck_rewriting_protocol::temporal::Obligation;
 use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_rules::live;
 use paramcheck_rewriting_rules::property::Component;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -21,7 +22,7 @@ use paramcheck_rewriting_translation::expansion::TrivialExpansion;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 
-use crate::fairness::{below, granted, ltl_assumption};
+use crate::fairness::{below, granted};
 use crate::instances::pinning;
 
 /// A model with its properties.
@@ -168,22 +169,17 @@ impl<'a> Subject<'a> {
         matches!(goal, Goal::Safety(Violation::Fault)) && !self.protocol.can_fault()
     }
 
-    /// Returns the fairness assumption of a property, from the declarations and the settings.
-    pub fn assumption(self, temporal: &Temporal) -> Assumption {
-        match temporal {
-            Temporal::Liveness(_) | Temporal::Response(_) | Temporal::LocalDeadlock(_) => {
-                Assumption::PerAction(granted(self.fairness, &self.protocol.fairness))
-            }
-            Temporal::Ltl(_) => ltl_assumption(self.fairness, &self.protocol.fairness),
-        }
+    /// Returns the fairness assumption of every property, from the declarations and the settings.
+    pub fn assumption(self) -> live::Fairness {
+        granted(self.fairness, &self.protocol.fairness)
     }
 
     /// Returns the assumptions under which a property is checked, the weakest first. The last is [`Self::assumption`].
-    pub fn assumptions(self, temporal: &Temporal) -> Vec<Assumption> {
+    pub fn assumptions(self, temporal: &Temporal) -> Vec<live::Fairness> {
         let depends_on_fairness = temporal.goal().is_some_and(|goal| !goal.is_possibility());
         let weaker =
             if depends_on_fairness { below(self.fairness, &self.protocol.fairness) } else { Vec::new() };
-        weaker.into_iter().map(Assumption::PerAction).chain([self.assumption(temporal)]).collect()
+        weaker.into_iter().chain([self.assumption()]).collect()
     }
 
     /// Records for the progress display that a counterexample was found, unless it may still turn out to be spurious.

@@ -20,7 +20,6 @@ use paramcheck_rewriting_clauses::{Outcome, Outcomes};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -264,7 +263,7 @@ pub struct Exhaustive {
     /// The number of states.
     pub tally: Tally,
     /// For a temporal property, the weakest assumption that suffices.
-    pub assumption: Option<Assumption>,
+    pub assumption: Option<Fairness>,
     /// Whether the search also shows that no runtime error is reachable.
     pub excludes_faults: bool,
 }

@@ -276,10 +276,7 @@ mod tests {
     use super::*;
 
     fn result(engine: &str, status: Status) -> Decided {
-        let name = "p".to_owned();
-        let formula = String::new();
-        let property =
-            Property { name, kind: Kind::Error, formula, span: None, group: 0, inclusion: <_>::default() };
+        let property = Property::new("p", Kind::Error, "", Inclusion::Default);
         let result = CheckResult::new(property, Scope::new(Extent::System, &Settings::default()), status);
         let engine = engine.to_owned();
         let verdict = result.verdict();

@@ -34,6 +34,7 @@ impl Checker for Comparing<'_> {
         let &[id] = ids else { return self.of_runs.decide(ids, budget) };
         let finding = match &model.requirements[id] {
             Requirement::Check(_) => return self.of_runs.decide(ids, budget),
+            Requirement::Unchecked(reason) => Finding::unsupported(reason),
             _ if options.max_steps.is_some() || options.simulate.is_some() => {
                 Finding::unknown(needs_all_runs())
             }

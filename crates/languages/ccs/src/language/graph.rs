@@ -90,7 +90,7 @@ pub(super) fn draw(model: &ProcessModel, about: &About<'_>, budget: &Budget) -> 
     let systems = match about.properties.first().map(|id| &model.requirements[*id]) {
         Some(Requirement::Comparison(comparison)) => comparison.sides.iter().collect(),
         Some(Requirement::Satisfaction(satisfaction)) => vec![&satisfaction.process],
-        Some(Requirement::Check(_)) | None => {
+        Some(Requirement::Check(_) | Requirement::Unchecked(_)) | None => {
             model.text.require_system()?;
             vec![&model.system]
         }

@@ -49,6 +49,8 @@ pub(super) enum Requirement {
     Check(Check),
     Comparison(Box<Comparison>),
     Satisfaction(Box<Satisfaction>),
+    /// The claim of a Workbench command that has no translation, for this reason.
+    Unchecked(String),
 }
 
 /// Removes the properties from `system`, and returns them with their names and spans, in source order.
@@ -119,6 +121,7 @@ pub(super) fn load(
         for (name, span, requirement) in checks {
             model.add(name, Some(span), requirement);
         }
+        model.add_claims();
         if !model.has_property("deadlock") {
             let check = Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span: Span::new(0, 0) };
             model.add(check.name.clone(), None, Requirement::Check(check));
@@ -130,7 +133,12 @@ pub(super) fn load(
 
 impl ProcessModel {
     /// Adds a property. Without a `span`, it is checked only on request.
-    fn add(&mut self, name: String, span: Option<Span>, mut requirement: Requirement) -> PropertyId {
+    pub(super) fn add(
+        &mut self,
+        name: String,
+        span: Option<Span>,
+        mut requirement: Requirement,
+    ) -> PropertyId {
         let (kind, formula, group) = match &mut requirement {
             Requirement::Check(check) => {
                 check.name.clone_from(&name);
@@ -145,6 +153,7 @@ impl ProcessModel {
             Requirement::Satisfaction(satisfaction) => {
                 (Kind::Equivalence, satisfaction.text.clone(), self.properties.len() + 1)
             }
+            Requirement::Unchecked(_) => (Kind::Equivalence, String::new(), self.properties.len() + 1),
             Requirement::Comparison(comparison) => (
                 Kind::Equivalence,
                 comparison.texts.join(&format!(" {} ", comparison.relation)),
@@ -152,7 +161,8 @@ impl ProcessModel {
             ),
         };
         let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
-        self.properties.push(Property { name, kind, formula, span, group, inclusion });
+        let vacuity = super::vacuity::of(&self.system, &requirement);
+        self.properties.push(Property { name, kind, formula, span, group, inclusion, vacuity });
         self.requirements.push(requirement)
     }
 
@@ -241,6 +251,10 @@ impl Model for ProcessModel {
             property: found.map(|(.., requirement)| self.add(name, None, requirement)),
             diagnostics: declaration.diagnostics(longer.diagnostics, head.len()),
         }
+    }
+
+    fn takes_no_step(&self, budget: &Budget) -> bool {
+        paramcheck_driver::has_no_initial_step(self, budget)
     }
 
     fn agents(&self) -> usize {

@@ -106,7 +106,7 @@ impl<'a, 'b> Rules<'a, 'b> {
     fn goal(&self, property: PropertyId) -> &'a Goal {
         match &self.model.requirements[property] {
             Requirement::Check(check) => &check.goal,
-            Requirement::Comparison(_) | Requirement::Satisfaction(_) => {
+            Requirement::Comparison(_) | Requirement::Satisfaction(_) | Requirement::Unchecked(_) => {
                 unreachable!("it has its own systems")
             }
         }
@@ -209,6 +209,7 @@ impl Semantics for Rules<'_, '_> {
     ) -> Result<Truth, Halt> {
         match &self.model.requirements[property] {
             Requirement::Check(check) => judge::judge(self, &check.goal, run, budget),
+            Requirement::Unchecked(reason) => Ok(Truth::Undecided(reason.clone())),
             Requirement::Satisfaction(satisfaction) => Ok(truth(super::comparison::of_formula(
                 satisfaction,
                 Some(Method::Explicit),

@@ -15,7 +15,7 @@ use paramcheck_checker::{
 };
 use paramcheck_driver::recheck::Recheck;
 use paramcheck_driver::{Ending, Outline, confirm};
-use paramcheck_interface::{Bug, Failure, Options, PropertyId, Trace, Unknown};
+use paramcheck_interface::{Bug, Failure, Options, PropertyId, Trace, Unknown, Vacuity};
 use paramcheck_program::command::{self, Commands, Names, Path, SlotName};
 use paramcheck_program::expression::VariableId;
 use paramcheck_program::replay::Replayed;
@@ -124,6 +124,7 @@ impl ProcessModel {
             Requirement::Check(check) => Ok(check),
             Requirement::Satisfaction(_) => Err(Declined::unsupported("a modal formula is not about runs")),
             Requirement::Comparison(_) => Err(Declined::unsupported("a comparison has two systems")),
+            Requirement::Unchecked(reason) => Err(Declined::unsupported(reason)),
         }
     }
 
@@ -218,24 +219,28 @@ impl Translation for Translated<'_> {
             return;
         }
         let Ok(check) = self.model.check(property) else { return };
-        let mut names = Vec::new();
+        let mut absent = Vec::new();
         for labels in mentioned_in(&check.goal).into_iter().take(MAX_PROBED) {
-            let name = show::action(&self.model.system, &labels);
-            let never = Goal::Always(Formula::Atom(Atom::Can(labels)).negated());
+            let never = Goal::Always(Formula::Atom(Atom::Can(labels.clone())).negated());
             match probe(&goal_of(&never, &self.structure, &self.commands, Schedule::Any), &[]) {
-                Some(true) if names.len() == MAX_NAMED => {
-                    names.push("…".to_owned());
-                    break;
-                }
-                Some(true) => names.push(format!("`{name}`")),
+                Some(true) => absent.push(labels),
                 Some(false) => {}
                 None => break,
             }
         }
-        if !names.is_empty() {
-            finding
-                .remarks
-                .push(format!("the property mentions {}, which no reachable state offers", names.join(", ")));
+        if absent.is_empty() {
+            return;
+        }
+
+        let name = |labels: &Vec<_>| format!("`{}`", show::action(&self.model.system, labels));
+        let mut names: Vec<_> = absent.iter().take(MAX_NAMED).map(name).collect();
+        names.extend((absent.len() > MAX_NAMED).then(|| "…".to_owned()));
+        let names = names.join(", ");
+        finding.remarks.push(format!("the property mentions {names}, which no reachable state offers"));
+
+        if check.goal.is_trivial_without(|labels| absent.iter().any(|it| it == labels)) {
+            let hint = "check the steps that should lead there; to claim that an action never occurs, write `always !did ACTION`";
+            finding.vacuity = Some(Vacuity::new(format!("no reachable state offers {names}"), hint));
         }
     }
 }

@@ -197,6 +197,31 @@ impl Process {
             }
         }
     }
+
+    /// Returns the text of each action that the process performs, or to which it relabels another.
+    pub(crate) fn actions(&self) -> Vec<String> {
+        match &self.kind {
+            ProcessKind::Nil | ProcessKind::Constant(_) => Vec::new(),
+            ProcessKind::Action(action) => vec![super::print::action(action)],
+            ProcessKind::Prefix(actions, inside) => {
+                actions.iter().map(super::print::action).chain(inside.actions()).collect()
+            }
+            ProcessKind::Loop(inside) => inside.actions(),
+            ProcessKind::Postfix(inside, operators) => {
+                let mut actions = inside.actions();
+                for operator in operators {
+                    let PostfixKind::Relabel(renamings) = &operator.kind else { continue };
+                    for Renaming { new, .. } in renamings {
+                        actions.extend([new.text.clone(), format!("'{}", new.text)]);
+                    }
+                }
+                actions
+            }
+            ProcessKind::Sequence(parts) | ProcessKind::Choice(parts) | ProcessKind::Parallel(parts, _) => {
+                parts.iter().flat_map(Process::actions).collect()
+            }
+        }
+    }
 }
 
 /// The constructs of both languages.

@@ -14,6 +14,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 
 use self::reach::Reach;
 use self::report::{Report, compared};
+pub(crate) use self::vacuous::{is_tautology, restricted};
 use crate::syntax::ast::{Goal, Model, Process};
 use crate::syntax::model::{Comparison, Satisfaction, System};
 use crate::syntax::{Language, print};
@@ -92,9 +93,11 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
             comparisons.push(Comparison { name, span, relation: *relation, texts, sides });
         } else if let Goal::Satisfaction { process, formula, text } = &check.goal {
             let text = format!("{} |= {text}", print::side(process.as_ref()));
+            let others = modal::actions_of_others(&scope, &roots, process.as_ref().unwrap_or(roots[0]));
             let process = lower_side(process)?;
+            let is_vacuous = modal::is_vacuous(formula, &process, &others);
             let formula = modal::lower(formula, &process, &mut warnings);
-            satisfactions.push(Satisfaction { name, span, text, process, formula });
+            satisfactions.push(Satisfaction { name, span, text, process, formula, is_vacuous });
         }
     }
     let system = property::with_checks(System { comparisons, satisfactions, ..lowered }, model, report);

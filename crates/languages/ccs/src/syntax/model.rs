@@ -82,6 +82,8 @@ pub struct Satisfaction {
     pub process: System,
     /// The formula, over the labels of the process.
     pub formula: paramcheck_reference::modal::Formula,
+    /// Whether the formula is true only because it names actions that neither this process nor another can perform.
+    pub is_vacuous: bool,
 }
 
 /// A property that relates two processes.
@@ -229,6 +231,22 @@ pub enum Goal {
     Ltl(Formula),
 }
 
+impl Goal {
+    /// Returns the formula, unless the goal is built in.
+    pub(crate) fn formula(&self) -> Option<&Formula> {
+        match self {
+            Goal::NoDeadlock => None,
+            Goal::Always(formula) | Goal::Eventually(formula) | Goal::Ltl(formula) => Some(formula),
+        }
+    }
+
+    /// Whether the goal is met by every system in which the actions that pass `is_impossible` never occur.
+    pub(crate) fn is_trivial_without(&self, is_impossible: impl Fn(&[LabelId]) -> bool) -> bool {
+        let constant = |atom: &Atom| atom.labels().is_some_and(&is_impossible).then_some(false);
+        self.formula().is_some_and(|formula| formula.is_trivial_given(&constant))
+    }
+}
+
 /// An atom of a temporal formula, evaluated at one position of a run. Label sets are sorted and never empty.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Atom {
@@ -242,6 +260,16 @@ pub enum Atom {
     Takes(Vec<LabelId>),
     /// There is a next step.
     TakesAny,
+}
+
+impl Atom {
+    /// Returns the labels of the action that the atom names, if any.
+    pub(crate) fn labels(&self) -> Option<&[LabelId]> {
+        match self {
+            Atom::Did(labels) | Atom::Can(labels) | Atom::Takes(labels) => Some(labels),
+            Atom::Terminated | Atom::TakesAny => None,
+        }
+    }
 }
 
 /// A formula, whose depth is bounded by the parser. The formula of `always` or `eventually` is a *condition*:

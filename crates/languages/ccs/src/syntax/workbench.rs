@@ -26,6 +26,19 @@ const COMMANDS: &str = "branchingeq ccs checkprop checkpropold clear closure con
     prefixform print prop quit random relabel save sim size sort stable states statesexp statesobs strongeq strongpre \
     testeq testpre toggle transitions twothirdseq twothirdspre vs";
 
+/// The commands that compare two processes, each with our operator for that relation.
+const COMPARISONS: [(&str, &str); 5] = [
+    ("eq", "~~"),
+    ("strongeq", "~"),
+    ("branchingeq", "~[branching]"),
+    ("mayeq", "~[weak_trace]"),
+    ("maypre", "<=[weak_trace]"),
+];
+
+/// The other commands whose result is true or false.
+const OTHER_CLAIMS: &str = "checkprop checkpropold cong contraction cp diveq diverges globalmc musteq mustpre pre precong \
+    stable strongpre testeq testpre twothirdseq twothirdspre";
+
 /// The characters that only the Workbench allows in names.
 const PUNCTUATION: [char; 6] = ['\'', '?', '!', '#', '^', '-'];
 
@@ -242,15 +255,71 @@ pub(crate) fn free_action_names(tokens: &mut [Token]) {
     }
 }
 
-/// Returns the warning about the commands among `comments`, if there are any.
+/// A command whose result is true or false.
+pub(crate) struct Claim<'a> {
+    /// The name of the command.
+    pub command: &'a str,
+    /// The whole command, on one line.
+    pub text: String,
+    pub span: Span,
+    /// The same claim in our notation, if it is a comparison.
+    pub comparison: Option<String>,
+}
+
+/// Returns the name of the command that a comment stands for, if any.
+fn command_at(text: &str, span: Span) -> Option<&str> {
+    let comment = &text[span.start..span.end];
+    comment.split(|letter: char| !letter.is_alphabetic()).next().filter(|name| !name.is_empty())
+}
+
+fn is_claim(command: &str) -> bool {
+    COMPARISONS.iter().any(|(name, _)| *name == command) || OTHER_CLAIMS.split(' ').contains(&command)
+}
+
+/// Returns the claims of a text in the Workbench's notation, in source order.
+pub(crate) fn claims(text: &str) -> Vec<Claim<'_>> {
+    let mut claims = Vec::new();
+    for Comment { span, .. } in lex(Language::Workbench, text).comments {
+        let Some(command) = command_at(text, span).filter(|command| is_claim(command)) else { continue };
+
+        // A comment inside the command ends with its line.
+        let lines = text[span.start..span.end].split(BREAKS).filter_map(|line| line.split('*').next());
+        let written = lines.flat_map(str::split_whitespace).join(" ");
+        let written = written.trim_end_matches(';').trim_end();
+
+        let operator = COMPARISONS.iter().find(|(name, _)| *name == command).map(|(_, operator)| operator);
+        let comparison = operator
+            .zip(two_arguments(&written[command.len()..]))
+            .map(|(operator, [left, right])| format!("({left}) {operator} ({right})"));
+        claims.push(Claim { command, text: written.to_owned(), span, comparison });
+    }
+    claims
+}
+
+/// Splits `(P, Q)` at the comma that is in no further brackets.
+fn two_arguments(text: &str) -> Option<[&str; 2]> {
+    let inside = text.trim().strip_prefix('(')?.strip_suffix(')')?;
+    let mut depth = 0;
+    for (at, letter) in inside.char_indices() {
+        match letter {
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth -= 1,
+            ',' if depth == 0 => return Some([&inside[..at], &inside[at + 1..]]),
+            _ => {}
+        }
+    }
+    None
+}
+
+/// Returns the warning about the commands among `comments` that state no claim, if there are any.
 pub(crate) fn skipped_commands(text: &str, comments: &[Comment]) -> Option<Diagnostic> {
-    let mut commands =
-        comments.iter().filter(|comment| text[comment.span.start..].starts_with(char::is_alphabetic));
+    let is_skipped = |comment: &&Comment| command_at(text, comment.span).is_some_and(|name| !is_claim(name));
+    let mut commands = comments.iter().filter(is_skipped);
     let first = commands.next()?;
     let message = match commands.count() {
         0 => "this Workbench command is skipped".to_owned(),
         more => format!("this Workbench command and {more} more are skipped"),
     };
-    let help = "give a property instead, as in `-p \"P ~~ Q\"` for `eq(P, Q)`, or `-p \"P |= <a>tt\"`";
+    let help = "only comparisons such as `eq` are run; for the others, see `paramcheck explore` and `paramcheck step`";
     Some(Diagnostic::new(&SKIPPED_COMMAND, message, first.span, "").help(help))
 }

@@ -15,7 +15,7 @@ use crate::suite::support::ALL;
 fn results(name: &str, text: &str, engines: &[&str], options: &Options<'_>) -> Vec<CheckResult> {
     let mut model = model(ALL, &Arc::new(SourceFile::new(name, text)), &Settings::default(), 0).expect(text);
     let ids = select(&mut *model, &[]).properties;
-    let plan = Plan { engines, ..Plan::default() };
+    let plan = Plan { engines, ..Plan::for_truth() };
     let results = check_all(&*model, &ids, &plan, options, &Budget::unlimited()).unwrap();
     results.into_iter().map(|result| result.expect(text)).collect()
 }

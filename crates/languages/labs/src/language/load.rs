@@ -141,7 +141,10 @@ impl LabsModel {
         Ok(model)
     }
 
-    fn add(&mut self, property: Property, meaning: Meaning) -> PropertyId {
+    fn add(&mut self, mut property: Property, meaning: Meaning) -> PropertyId {
+        if let Meaning::Written(written) = &meaning {
+            property.vacuity = super::vacuity::of(&self.system, written);
+        }
         self.properties.push(property);
         self.meanings.push(meaning);
         PropertyId::new(self.properties.len() - 1)
@@ -180,7 +183,8 @@ impl LabsModel {
         if let Some(name) = written.foreign() {
             return Err(foreign_call(name, Some(written.span)));
         }
-        let property = describe(&written, text);
+        let vacuity = super::vacuity::of(&self.system, &written);
+        let property = Property { vacuity, ..describe(&written, text) };
         match self.properties.iter().position(|known| known.name == property.name) {
             Some(position) if self.properties[position] == property => Ok(PropertyId::new(position)),
             Some(_) => {

@@ -94,7 +94,7 @@ impl Findings {
         budget: &Budget,
     ) -> Result<Self, Failure> {
         let all =
-            check_all(model, ids, &Plan { engines: &["explicit"], ..Plan::default() }, options, budget)?;
+            check_all(model, ids, &Plan { engines: &["explicit"], ..Plan::for_truth() }, options, budget)?;
         let mut results = all.into_iter().collect::<Result<Vec<_>, _>>()?;
         Ok(Findings { fault: results.split_off(ids.len()).pop(), results })
     }

@@ -35,7 +35,7 @@ fn terms_are_shared_and_ranges_are_not_listed() {
             check {{ P = always {invariant} }}"
         );
         let model = &*load(ALL, "large.labs", &text, &settings);
-        let plan = Plan { engines: &[engine], ..Plan::default() };
+        let plan = Plan { engines: &[engine], ..Plan::for_truth() };
         let result = check_all(model, &[id(model, "P")], &plan, &Options::default(), budget)
             .unwrap()
             .remove(0)

@@ -162,6 +162,9 @@ impl Agents {
         match (self.base.goals[id], self.formula(id), self.defined.get(&id)) {
             (Goal::Fault, ..) => Ok(self.replicated.faults()),
             (Goal::Deadlock, ..) => Ok(self.replicated.deadlock()),
+            (Goal::Skipped, ..) => {
+                Err(error(&NOT_REPLICABLE, super::model::SKIPPED_SPEC, "use more instances"))
+            }
             (Goal::Spec(..), None, _) => unreachable!("a SPEC has a formula"),
             (Goal::Spec(..), Some(formula), None) => {
                 self.replicated.spec(&self.file, &self.base.source.text, formula)

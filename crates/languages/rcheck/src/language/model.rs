@@ -23,6 +23,10 @@ use crate::syntax::lower::Lowered;
 use crate::syntax::model::{Spec, System, Type};
 use crate::syntax::roster::Roster;
 
+/// The reason why a [`Goal::Skipped`] is unknown.
+pub(super) const SKIPPED_SPEC: &str =
+    "not checked, because it names an instance that has been removed; select the other SPECs with --property";
+
 /// An R-CHECK system under fixed settings.
 pub(super) struct RcheckModel {
     pub(super) source: Arc<SourceFile>,
@@ -87,6 +91,12 @@ impl RcheckModel {
         for spec in specs {
             model.add_spec(spec.name(), Some(spec.span), spec);
         }
+        for (number, skipped) in model.roster.skipped.clone() {
+            let property =
+                Property::new(format!("SPEC {number}"), Kind::Ltl, skipped.text, Inclusion::Default);
+            model.properties.push(Property { span: Some(skipped.name), ..property });
+            model.goals.push(Goal::Skipped);
+        }
         model.add_error(Goal::Deadlock, "no step is enabled", Inclusion::OnRequest);
         model.add_error(Goal::Fault, "a runtime error, such as an assignment out of range", faults);
         model
@@ -149,7 +159,8 @@ impl Model for RcheckModel {
         let longer = self
             .roster
             .load(&format!("{head}{}{after}", declaration.formula), parser_options(&self.settings));
-        let declared = self.properties.iter().filter(|property| property.span.is_some()).count();
+        let declared = self.properties.iter().filter(|property| property.span.is_some()).count()
+            - self.roster.skipped.len();
         if longer.system.as_ref().is_some_and(|longer| longer.specs.len() > declared + 1) {
             return declaration.several();
         }
@@ -169,6 +180,10 @@ impl Model for RcheckModel {
             self.add_spec(declaration.name.map_or_else(|| spec.name(), str::to_owned), None, spec)
         });
         Defined { property, diagnostics: declaration.diagnostics(longer.diagnostics, head.len()) }
+    }
+
+    fn takes_no_step(&self, budget: &Budget) -> bool {
+        paramcheck_driver::has_no_initial_step(self, budget)
     }
 
     fn agents(&self) -> usize {

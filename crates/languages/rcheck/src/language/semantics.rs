@@ -196,7 +196,7 @@ impl Semantics for Rules<'_> {
         Ok(match self.model.goals[property] {
             Goal::Deadlock => enabled_instances(self.system, state).is_ok_and(|enabled| enabled.is_empty()),
             Goal::Fault => enabled_instances(self.system, state).is_err(),
-            Goal::Spec(..) => false,
+            Goal::Spec(..) | Goal::Skipped => false,
         })
     }
 
@@ -319,6 +319,7 @@ impl Observable for Rules<'_> {
         match self.model.goals[property] {
             Goal::Fault => Claim::NoFault,
             Goal::Deadlock => Claim::NoDeadlock,
+            Goal::Skipped => unreachable!("a skipped SPEC has no proof to recheck"),
             Goal::Spec(position, _) => {
                 let atoms = property::Property::new(self.system, &self.system.specs[position]);
                 let alphabet = atoms.alphabet(Kind::State);

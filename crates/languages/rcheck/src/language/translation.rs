@@ -17,6 +17,7 @@ use paramcheck_program::goal::{self, Part};
 use paramcheck_temporal::system::{self, Fairness};
 
 use super::model::RcheckModel;
+use super::model::SKIPPED_SPEC;
 use super::semantics::{Clue, Rules};
 use super::vacuity::vacuous;
 use crate::program::commands::{Goal, Program};
@@ -84,6 +85,7 @@ impl Translation for Translated<'_> {
         Ok(match self.model.goals[property] {
             Goal::Deadlock => goal::Goal::NoDeadlock,
             Goal::Fault => goal::Goal::NoFault,
+            Goal::Skipped => return Err(Declined::unsupported(SKIPPED_SPEC)),
             Goal::Spec(position, fairness) => {
                 let Spec { formula, observations, .. } = &self.model.system.specs[position];
                 goal::Goal::Runs(
@@ -165,10 +167,9 @@ impl Translation for Translated<'_> {
             probe(&goal, &program.parts(formula, observations, budget).ok()?)
         };
         if finding.is_proved() {
-            let remark = vacuous(&spec.formula, |formula| {
+            finding.vacuity = vacuous(&spec.formula, &mut |formula| {
                 holds(formula, &spec.observations, Fairness::None) == Some(true)
             });
-            finding.remarks.extend(remark.map(str::to_owned));
         }
 
         if model.system.as_rcheck || finding.reason().is_some() {

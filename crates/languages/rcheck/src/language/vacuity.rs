@@ -1,81 +1,91 @@
 //! Properties that hold vacuously: no step satisfies their observations, or the left sides of their
 //! implications are never true.
 
+use paramcheck_interface::Vacuity;
 use paramcheck_temporal::formula::{Modality, Unary};
 
-use crate::syntax::model::Proposition::{self, State};
+use crate::syntax::model::Proposition::State;
 use crate::syntax::model::{Formula, Term};
 
-/// The reason why a proved formula is vacuous, if it is. `holds` returns whether another formula is known to hold.
-pub(super) fn vacuous(formula: &Formula, mut holds: impl FnMut(&Formula) -> bool) -> Option<&'static str> {
-    let mut parts = Parts::default();
-    parts.add(formula, false);
-    let Parts { left_sides, observations } = parts;
-    let mut always_hold = |formulas: Vec<Formula>| {
-        !formulas.is_empty() && formulas.into_iter().all(|formula| holds(&formula.globally()))
-    };
-    if always_hold(left_sides) {
-        return Some("holds vacuously: the left side of `->` is never true");
-    }
-
-    let never_true = || Box::new(Formula::Atom(State(Term::Constant(0))));
-    let unobserved =
-        observations.into_iter().map(|observed| Formula::Observation(Modality::Box, observed, never_true()));
-    always_hold(unobserved.collect()).then_some("holds vacuously: no step satisfies its observations")
+/// The reason why a proved formula is vacuous as a whole, if it is. `holds` returns whether another formula is known to hold.
+pub(super) fn vacuous(formula: &Formula, holds: &mut dyn FnMut(&Formula) -> bool) -> Option<Box<Vacuity>> {
+    let reason = Search { holds }.reason(formula, Position::Anywhere)?;
+    let hint = "check the condition, and the commands that should make it true; to claim that `c` never holds, write `G !c`";
+    Some(Vacuity::new(reason, hint))
 }
 
-/// The antecedents of a property.
-#[derive(Default)]
-struct Parts {
-    /// The negated left sides of the implications under `G`.
-    left_sides: Vec<Formula>,
-    /// The observations that guard a nonconstant formula. (`G [[o]] false` itself states that `o` never
-    /// occurs.)
-    observations: Vec<Proposition>,
+/// The position of a subformula.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Position {
+    /// It is an operand of `G`, or a conjunct of one.
+    UnderAlways,
+    Anywhere,
 }
 
-impl Parts {
-    /// Adds the parts of a formula. The recursion is bounded by the height of formulas.
-    fn add(&mut self, formula: &Formula, is_always: bool) {
+struct Search<'a> {
+    holds: &'a mut dyn FnMut(&Formula) -> bool,
+}
+
+impl Search<'_> {
+    /// Returns the reason why a subformula is trivially true. The recursion is bounded by the height of formulas.
+    fn reason(&mut self, formula: &Formula, position: Position) -> Option<&'static str> {
+        let is_always = position == Position::UnderAlways;
         match formula {
-            Formula::Unary(Unary::Globally, inner) => self.add(inner, true),
-            Formula::And(parts) => {
-                for part in parts {
-                    self.add(part, is_always);
-                }
+            Formula::Unary(Unary::Globally, inner) => self.reason(inner, Position::UnderAlways),
+            Formula::Unary(_, inner) => self.reason(inner, Position::Anywhere),
+            Formula::And(parts) => self.common_reason(parts, position),
+            Formula::Atom(State(Term::All(parts))) => {
+                let parts: Vec<_> = parts.iter().map(|part| Formula::Atom(State(part.clone()))).collect();
+                self.common_reason(&parts, position)
             }
             Formula::Atom(State(Term::Implies(left, _))) if is_always => {
-                self.left_sides.push(Formula::Atom(State(Term::Not(left.clone()))));
+                self.false_premise(Formula::Atom(State(Term::Not(left.clone()))))
             }
-            Formula::Atom(State(Term::All(parts))) => {
-                for part in parts {
-                    self.add(&Formula::Atom(State(part.clone())), is_always);
-                }
-            }
+
             // An implication, or the equivalent disjunction.
             Formula::Atom(State(Term::Any(parts))) if is_always => {
-                if let [negated @ Term::Not(_), _] = parts.as_slice() {
-                    self.left_sides.push(Formula::Atom(State(negated.clone())));
-                }
+                let [negated @ Term::Not(_), _] = parts.as_slice() else { return None };
+                self.false_premise(Formula::Atom(State(negated.clone())))
             }
             Formula::Or(parts) => {
                 if let Some(negated @ (Formula::Not(_) | Formula::Atom(State(Term::Not(_))))) = parts.first()
                     && is_always
+                    && let Some(reason) = self.false_premise(negated.clone())
                 {
-                    self.left_sides.push(negated.clone());
+                    return Some(reason);
                 }
-                for part in parts.iter().skip(1) {
-                    self.add(part, false);
-                }
+                parts.iter().skip(1).find_map(|part| self.reason(part, Position::Anywhere))
+            }
+
+            // `G [[o]] false` itself states that `o` never occurs.
+            Formula::Observation(Modality::Box, _, body)
+                if matches!(**body, Formula::Atom(State(Term::Constant(_)))) =>
+            {
+                None
             }
             Formula::Observation(Modality::Box, observed, body) => {
-                if !matches!(body.as_ref(), Formula::Atom(State(Term::Constant(_)))) {
-                    self.observations.push(observed.clone());
+                let never_true = Box::new(Formula::Atom(State(Term::Constant(0))));
+                let unobserved = Formula::Observation(Modality::Box, observed.clone(), never_true);
+                if (self.holds)(&unobserved.globally()) {
+                    return Some("no step satisfies its observations");
                 }
-                self.add(body, false);
+                self.reason(body, Position::Anywhere)
             }
-            Formula::Unary(_, inner) => self.add(inner, false),
-            _ => {}
+            _ => None,
         }
+    }
+
+    /// Returns the reason for the first of some conjuncts, if each has one.
+    fn common_reason(&mut self, conjuncts: &[Formula], position: Position) -> Option<&'static str> {
+        let mut first = None;
+        for conjunct in conjuncts {
+            first = first.or(Some(self.reason(conjunct, position)?));
+        }
+        first
+    }
+
+    /// Returns the reason if the `negated` left side of an implication always holds.
+    fn false_premise(&mut self, negated: Formula) -> Option<&'static str> {
+        (self.holds)(&negated.globally()).then_some("the left side of `->` is never true")
     }
 }

@@ -37,6 +37,8 @@ pub enum Goal {
     Deadlock,
     /// Whether a runtime error is reachable.
     Fault,
+    /// A SPEC that has no meaning, because it names an instance that has been removed.
+    Skipped,
 }
 
 impl Goal {
@@ -46,6 +48,7 @@ impl Goal {
             Goal::Spec(position, _) => super::smv::name_of(position),
             Goal::Deadlock => "deadlock".to_owned(),
             Goal::Fault => "fault".to_owned(),
+            Goal::Skipped => "skipped".to_owned(),
         }
     }
 }

@@ -18,8 +18,17 @@ use crate::syntax::parser::{Options, parse};
 pub(crate) struct Roster {
     /// The names of the copies of each declared instance, starting with its own.
     copies: BTreeMap<String, Vec<String>>,
-    /// The SPECs that name a removed instance, by number, each with the position of that name.
-    skipped: BTreeMap<usize, Span>,
+    /// The SPECs that name a removed instance, by number.
+    pub(crate) skipped: BTreeMap<usize, SkippedSpec>,
+}
+
+/// A SPEC that names a removed instance.
+#[derive(Clone, Debug)]
+pub(crate) struct SkippedSpec {
+    /// The formula as written.
+    pub(crate) text: String,
+    /// The position of the instance's name in it.
+    pub(crate) name: Span,
 }
 
 impl Roster {
@@ -48,7 +57,8 @@ impl Roster {
         }
         for (number, formula) in (1..).zip(parse(text, options).file.specs()) {
             if let Some((_, span)) = mentions(system, formula).into_iter().find(|(id, _)| counts[*id] == 0) {
-                roster.skipped.insert(number, span);
+                let text = text[formula.span.start..formula.span.end].split_whitespace().join(" ");
+                roster.skipped.insert(number, SkippedSpec { text, name: span });
             }
         }
         Ok(roster)
@@ -94,7 +104,7 @@ impl Roster {
         for (spec, number) in lowered.system.iter_mut().flat_map(|system| &mut system.specs).zip(numbers) {
             spec.number = number;
         }
-        if let Some(&span) = self.skipped.values().next() {
+        if let Some(&SkippedSpec { name: span, .. }) = self.skipped.values().next() {
             let message = format!(
                 "skipping SPEC {}, because an instance has been removed",
                 self.skipped.keys().join(", ")

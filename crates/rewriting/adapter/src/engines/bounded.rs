@@ -206,6 +206,6 @@ pub(crate) fn tasks(
         obligations(instance, temporal).map_err(|invalid| model.failure(invalid))?.map_err(not_built)?;
     Ok(required
         .into_iter()
-        .map(|obligation| Task::Temporal(Box::new(obligation), model.subject().assumption(temporal)))
+        .map(|obligation| Task::Temporal(Box::new(obligation), model.subject().assumption()))
         .collect())
 }

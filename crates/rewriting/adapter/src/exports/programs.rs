@@ -259,7 +259,7 @@ fn with_automaton(
 
     let conditions = Goal::Temporal(temporal.clone()).ideal_conditions().into_iter().cloned().collect();
     let all = Obligation { component: None, demand: Demand::Formula(Formula::And(formulas)), conditions };
-    let tasks = [Task::Temporal(Box::new(all), model.subject().assumption(temporal))].into_iter().collect();
+    let tasks = [Task::Temporal(Box::new(all), model.subject().assumption())].into_iter().collect();
     let ground = &Ground::new(instance, tasks, budget).map_err(not_built)?;
     let request = Request {
         property: Some(PropertyId::new(0)),

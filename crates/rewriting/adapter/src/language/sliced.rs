@@ -113,6 +113,10 @@ impl Model for Sliced {
         defined
     }
 
+    fn takes_no_step(&self, budget: &Budget) -> bool {
+        self.selected_whole().unwrap_or(&self.slice).takes_no_step(budget)
+    }
+
     fn agents(&self) -> usize {
         self.slice.agents()
     }

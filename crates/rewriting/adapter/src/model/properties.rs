@@ -19,6 +19,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use super::RewritingModel;
 use super::instance::Selected;
 use super::words::no_component;
+use crate::results::vacuity;
 
 impl RewritingModel {
     pub(crate) fn definitions(&self) -> Definitions<'_> {
@@ -158,7 +159,8 @@ impl RewritingModel {
         self.properties.iter().position(|property| property.name == name).map(PropertyId::new)
     }
 
-    pub(crate) fn add(&mut self, property: Property, goal: Goal) -> PropertyId {
+    pub(crate) fn add(&mut self, mut property: Property, goal: Goal) -> PropertyId {
+        property.vacuity = vacuity::by_text(&self.core.system, &goal);
         self.properties.push(property);
         self.goals.push(goal);
         PropertyId::new(self.goals.len() - 1)

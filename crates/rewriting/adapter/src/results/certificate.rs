@@ -7,6 +7,7 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Document, FORMAT, VERSION};
 use paramcheck_rewriting_certificate::{NoClaim, Subject};
 use paramcheck_rewriting_strategy::fairness::strength;
+use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
 use paramcheck_text::source::SourceFile;
 use serde_json::error::Category;
@@ -68,6 +69,7 @@ pub(crate) fn certify(
     let support = Support {
         start: Some(claim.start),
         may_exclude_instances: claim.may_exclude_instances,
+        searched: SizeRecord::default(),
         has_all_starts: true,
         excludes_faults: true,
         // With infinite types, the checker accepts liveness only by rankings, or if all states are final.

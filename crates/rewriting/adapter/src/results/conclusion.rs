@@ -20,13 +20,14 @@ use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::{DEADLOCK, Goal};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
 use paramcheck_rewriting_strategy::instances::sweep::ranges_beyond_bounds;
-use paramcheck_text::diagnostic::Diagnostic;
 use rustc_hash::FxHashMap;
 
-use super::default_bounds;
 use super::local_deadlock::{StuckComponent, limits, refer_to_local_deadlock, stuck_component};
-use super::warnings::vacuous_proof;
+use super::vacuity::sizes::SizeTest;
+use super::vacuity::{Findings, false_premise};
+use super::{admitted, default_bounds, idle_components};
 use crate::evidence::{Evidence, Premises};
 use crate::model::RewritingModel;
 
@@ -47,6 +48,8 @@ pub(crate) struct Support {
     pub(crate) start: Option<Start>,
     /// Whether an instance in the scope may have no initial state, although `assume` allows it.
     pub(crate) may_exclude_instances: bool,
+    /// If so, the instances that the engine has seen.
+    pub(crate) searched: SizeRecord,
     /// Whether the bounds are known to exclude no initial state of an instance in the scope.
     pub(crate) has_all_starts: bool,
     /// Whether the proof also shows that no runtime error is reachable, as an exhaustive search can.
@@ -80,6 +83,7 @@ impl Support {
         Support {
             start: starts.start(protocol),
             may_exclude_instances: !all_start,
+            searched: if all_start { SizeRecord::default() } else { starts.by_sizes.clone() },
             has_all_starts: has_computed_starts && !protocol.value_sorts.has_free_start,
             excludes_faults: false,
             has_all_runs: false,
@@ -100,6 +104,15 @@ impl Provisional {
     /// Returns the reason, if the engine has found neither a proof nor a counterexample.
     pub(crate) fn unknown(&self) -> Option<&Unknown> {
         if let Status::Unknown { unknown } = &self.result.status { Some(unknown) } else { None }
+    }
+
+    pub(crate) fn elapsed(&self) -> Duration {
+        self.result.elapsed
+    }
+
+    /// Returns the result if it is a counterexample, which needs no premises.
+    pub(crate) fn into_violation(self) -> Option<CheckResult> {
+        (self.result.verdict() == Verdict::Violated).then_some(self.result)
     }
 
     /// Whether the verdict depends on a separate result for `fault`.
@@ -297,7 +310,10 @@ impl Checker for Concluder<'_> {
             budget,
             fault: None,
             hidden_step: None,
-            warnings: FxHashMap::default(),
+            all_instances_start: None,
+            sizes: SizeTest::default(),
+            reviews: FxHashMap::default(),
+            counterexamples: FxHashMap::default(),
         };
 
         // If the engine works on `fault` anyway, early proofs wait for it.
@@ -358,8 +374,21 @@ struct Call<'a> {
     fault: Option<Provisional>,
     /// The result of [`default_bounds::hidden_step`], once it is needed.
     hidden_step: Option<Option<Unknown>>,
-    /// The warnings about each proof so far, with the time that they took. A result can be concluded more than once.
-    warnings: FxHashMap<PropertyId, (Vec<Diagnostic>, Option<StuckComponent>, Duration)>,
+    /// The result of [`admitted::all_instances_start`], once it is needed.
+    all_instances_start: Option<bool>,
+    sizes: SizeTest,
+    /// The review of each proof so far. A result can be concluded more than once.
+    reviews: FxHashMap<PropertyId, Review>,
+    /// The results of [`idle_components::confirmed`] so far.
+    counterexamples: FxHashMap<PropertyId, CheckResult>,
+}
+
+/// The findings about one proof.
+struct Review {
+    premise: Findings,
+    stuck: Option<StuckComponent>,
+    /// The time that they took.
+    time: Duration,
 }
 
 impl Call<'_> {
@@ -429,8 +458,12 @@ impl Call<'_> {
     }
 
     /// Concludes a result, after deciding `fault` if necessary.
-    fn finish(&mut self, id: PropertyId, provisional: Provisional) -> Result<CheckResult, Failure> {
+    fn finish(&mut self, id: PropertyId, mut provisional: Provisional) -> Result<CheckResult, Failure> {
         let Concluder { model, engine, name, options } = self.checker;
+        if provisional.result.property.name == LOCAL_DEADLOCK && provisional.result.trace().is_some() {
+            return self.confirm_stuck_component(id, provisional.result);
+        }
+
         // A runtime error also hides runs from a bounded or random search. A simulation meets it by itself.
         let is_random = name == Method::Random.name() && options.max_work.is_none();
         let is_bounded = (options.max_steps.is_some() || is_random)
@@ -443,7 +476,14 @@ impl Call<'_> {
             self.fault = Some(engine.decide_premise(fault, self.budget)?);
         }
 
+        if provisional.has_proof() && provisional.support.may_exclude_instances {
+            let all_start = || admitted::all_instances_start(model, self.budget);
+            provisional.support.may_exclude_instances =
+                !*self.all_instances_start.get_or_insert_with(all_start);
+        }
+
         let has_all_starts = provisional.support.has_all_starts;
+        let searched = std::mem::take(&mut provisional.support.searched);
         let mut result = conclude(model, provisional, self.fault.as_ref())?;
         if is_bounded && self.fault.as_ref().is_some_and(|fault| fault.result.trace().is_some()) {
             result = withdrawn(result, Unknown::runtime_error());
@@ -461,28 +501,67 @@ impl Call<'_> {
             return Ok(result);
         }
 
+        self.review(id, &mut result, searched)?;
+
         // This record survives the end of the process, but cannot hold an assumption. If engines disagree, the
         // replayed counterexample stays.
         let progress = &self.budget.progress;
-        if result.scope.assumption.is_none() && progress.outcome(&result.property.name).is_none() {
+        let is_unconditional = result.scope.assumption.is_none() && result.property.vacuity.is_none();
+        if is_unconditional && progress.outcome(&result.property.name).is_none() {
             progress.record(&result.property.name, Outcome::Proved);
         }
-        let begin = Instant::now();
-        let is_local_checked = model.find(LOCAL_DEADLOCK).is_some_and(|id| self.properties.contains(&id));
-        let is_only_global = result.property.name == DEADLOCK && !is_local_checked;
-        let (warnings, stuck, time) = self.warnings.entry(id).or_insert_with(|| {
-            let warnings = vacuous_proof(model, id, &result, self.budget);
-            let stuck = if is_only_global { stuck_component(model, self.budget) } else { None };
-            (warnings, stuck, begin.elapsed())
-        });
-        if model.selected.is_none() {
-            result.elapsed += *time;
-        }
-        result.warnings.extend_from_slice(warnings);
-        result.remarks.extend(limits(&model.protocol, model.get(id)?.1));
-        if is_only_global {
-            refer_to_local_deadlock(model, &mut result, stuck.as_ref(), options.has_named_properties);
-        }
         Ok(result)
+    }
+
+    /// Returns the result for a counterexample to `local_deadlock`.
+    fn confirm_stuck_component(
+        &mut self,
+        id: PropertyId,
+        result: CheckResult,
+    ) -> Result<CheckResult, Failure> {
+        let warnings = result.warnings.clone();
+        let confirmed = match self.counterexamples.remove(&id) {
+            Some(known) => known,
+            None => idle_components::confirmed(self.checker, id, result, self.budget)?,
+        };
+        self.counterexamples.insert(id, confirmed.clone());
+        Ok(CheckResult { warnings, ..confirmed })
+    }
+
+    /// Adds to a `proved` result what it leaves out, and the reason why it is vacuous if there is one.
+    fn review(&mut self, id: PropertyId, proved: &mut CheckResult, searched: SizeRecord) -> Result<(), Bug> {
+        let Concluder { model, options, .. } = self.checker;
+        let is_local_checked = model.find(LOCAL_DEADLOCK).is_some_and(|id| self.properties.contains(&id));
+        let is_only_global = proved.property.name == DEADLOCK && !is_local_checked;
+        let review = self.reviews.entry(id).or_insert_with(|| {
+            let begin = Instant::now();
+            let is_known = proved.property.vacuity.is_some();
+            let premise = if is_known { Findings::default() } else { false_premise(model, id, self.budget) };
+            let stuck = if is_only_global { stuck_component(model, self.budget) } else { None };
+            Review { premise, stuck, time: begin.elapsed() }
+        });
+
+        let begin = Instant::now();
+        let mut findings = vec![review.premise.clone()];
+        if proved.scope.assumption.is_some() {
+            findings.insert(0, self.sizes.run(model, searched, self.budget));
+        }
+        for Findings { vacuity, warning } in findings {
+            proved.property.vacuity = proved.property.vacuity.take().or(vacuity);
+            if let Some(warning) = warning
+                && proved.warnings.iter().all(|known| known.code != warning.code)
+            {
+                proved.warnings.push(warning);
+            }
+        }
+        if model.selected.is_none() {
+            proved.elapsed += review.time + begin.elapsed();
+        }
+
+        proved.remarks.extend(limits(&model.protocol, model.get(id)?.1));
+        if is_only_global {
+            refer_to_local_deadlock(model, proved, review.stuck.as_ref(), options.has_named_properties);
+        }
+        Ok(())
     }
 }

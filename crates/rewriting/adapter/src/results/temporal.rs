@@ -8,7 +8,6 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live;
 use paramcheck_rewriting_rules::live::{Liveness, Places, Strength};
 use paramcheck_rewriting_strategy::fairness::granted;
@@ -38,7 +37,7 @@ pub(crate) fn refuted(
     let interpreter = Interpreter::new(instance, &budget.for_evidence());
     let mut bindings = None;
     if let Some(response) = with_bindings(instance, temporal) {
-        let assumption = model.subject().assumption(temporal);
+        let assumption = model.subject().assumption();
         let own = Interpreter::new(instance, &budget.for_evidence());
         bindings = violated_bindings(&own, response, &assumption, &refutation);
 
@@ -53,9 +52,8 @@ pub(crate) fn refuted(
 
     let Refutation { lasso, component, stops } = refutation;
     let mut blames_declaration = false;
-    if !temporal.is_possibility()
-        && let Assumption::PerAction(fairness) = model.subject().assumption(temporal)
-    {
+    if !temporal.is_possibility() {
+        let fairness = model.subject().assumption();
         let last = lasso.run.last();
         if let Some(cycle) = Cycle::new(&interpreter, &lasso) {
             if let Some(step) = without_unfair(model).and_then(|fairness| cycle.neglected_step(fairness)) {

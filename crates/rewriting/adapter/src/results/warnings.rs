@@ -1,4 +1,4 @@
-//! Warnings that a proof says less than it seems to. They get little work, and never change a verdict.
+//! Warnings about the parts of a model that a proof does not exercise. They get little work, and never change a verdict.
 //!
 //! That something never happens is reported only once it is proved, because a search cannot tell "never" from "only in
 //! larger instances".
@@ -7,18 +7,14 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
-use paramcheck_base::index::Idx;
-use paramcheck_base::limits::{Budget, Progress, Stop};
-use paramcheck_interface::{CheckResult, Inclusion, Kind, Options, Property, PropertyId, Selection};
+use paramcheck_base::limits::{Budget, Progress};
+use paramcheck_interface::{Inclusion, Kind, Options, Property};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_protocol::codes::{NEVER_FIRED, VACUOUS_INSTANCE};
-use paramcheck_rewriting_protocol::instance::NotBuilt;
-use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, Quantifier, build};
-use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_rules::codes::warnings::VACUOUS_LEADS_TO;
+use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, build};
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::error::{Count, ErrorFormula};
-use paramcheck_rewriting_rules::live::Liveness;
 use paramcheck_rewriting_strategy::instances::sizes::Counts;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
@@ -28,52 +24,19 @@ use paramcheck_rewriting_strategy::{Tuning, Vacuous};
 use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::Diagnostic;
 
-use crate::model::instance::SelectedInstance;
 use crate::model::{RewritingModel, sizes, words};
 
-/// The work for the proof that no wait begins, and for those that actions or states never occur.
-const WAIT_WORK: u64 = 10_000;
+/// The work for the proofs that actions or states never occur.
 const ACTION_WORK: u64 = 1_500;
 
 /// The maximum number of local states that get such a proof of their own.
 const MAX_PROOFS: usize = 16;
 
-/// The number of states that are searched before these proofs.
-const STATES: usize = 1_000;
-
-/// The sizes at which an instance is tested for an initial state, and the work for each. They just exceed the usual
-/// numbers of values of a range.
-const PROBED_SIZES: [usize; 4] = [5, 9, 17, 33];
-const PROBE_WORK: u64 = 2_000;
-
 /// The maximum number of `init` conditions that a warning points to.
 const MAX_CONDITIONS: usize = 8;
 
-/// Returns the warnings that the proof of the property `id` is vacuous, wholly or in part.
-pub(crate) fn vacuous_proof(
-    model: &RewritingModel,
-    id: PropertyId,
-    proved: &CheckResult,
-    budget: &Budget,
-) -> Vec<Diagnostic> {
-    if model.dialect.is_imported {
-        return Vec::new();
-    }
-
-    let mut warnings = Vec::from_iter(never_waits(model, id, budget));
-    let is_reported = proved.warnings.iter().any(|warning| warning.code == &VACUOUS_INSTANCE);
-    if model.selected.is_none()
-        && proved.scope.assumption.is_some()
-        && !is_reported
-        && !model.protocol.may_start_beyond_bounds()
-    {
-        warnings.extend(excluded_sizes(model, budget));
-    }
-    warnings
-}
-
 /// Returns, for each condition, whether it is proved that no reachable state in the model's scope satisfies it.
-fn are_unreachable(
+pub(super) fn are_unreachable(
     model: &RewritingModel,
     conditions: Vec<Expr>,
     tuning: &Tuning,
@@ -110,49 +73,8 @@ fn are_unreachable(
     results.unwrap_or_else(|_| vec![false; ids.len()])
 }
 
-/// Warns if the left side of `~>` is proved unreachable.
-fn never_waits(model: &RewritingModel, id: PropertyId, budget: &Budget) -> Option<Diagnostic> {
-    let Goal::Temporal(temporal) = &model.goals[id.index()] else { return None };
-    let tuning = Tuning { sweep_states: Some(STATES), ..Tuning::default() };
-    if are_unreachable(model, vec![start_of_wait(temporal)?], &tuning, &budget.with_work(WAIT_WORK)) != [true]
-    {
-        return None;
-    }
-
-    let Property { name, span, .. } = &model.properties[id.index()];
-    let scope = if model.selected.is_some() { " in the selected instances" } else { "" };
-    let message = format!("`{name}` holds vacuously: the left side of `~>` is never true{scope}");
-    let mut warning = Diagnostic::new(&VACUOUS_LEADS_TO, message, span.unwrap_or_default(), "");
-    if span.is_none() {
-        warning.labels.clear();
-    }
-    Some(warning.help("check the condition, and the steps that should make it true"))
-}
-
-/// Returns the condition that a wait begins, if the property has the form `a ~> b`.
-fn start_of_wait(temporal: &Temporal) -> Option<Expr> {
-    match temporal {
-        Temporal::Response(response) => {
-            let mut condition = response.from.clone()?;
-            for local in response.locals.iter().rev() {
-                let span = condition.span;
-                let kind = ExprKind::Quantified(Quantifier::Exists, local.clone(), Box::new(condition));
-                condition = Expr::condition(kind, span);
-            }
-            Some(condition)
-        }
-        Temporal::Liveness(live) => {
-            let (Liveness::Response { from, .. } | Liveness::ResponseBySome { from, .. }) = &live.form else {
-                return None;
-            };
-            Some(is_occupied(from))
-        }
-        Temporal::Ltl(_) | Temporal::LocalDeadlock(_) => None,
-    }
-}
-
 /// Returns the condition that some component is in one of `states`.
-fn is_occupied<'a>(states: impl IntoIterator<Item = &'a (TypeId, StateId)>) -> Expr {
+pub(super) fn is_occupied<'a>(states: impl IntoIterator<Item = &'a (TypeId, StateId)>) -> Expr {
     let weights = states.into_iter().map(|&(ty, state)| (ty, state, 1)).collect();
     let count = Count { weights, comparison: Comparison::AtLeast, bound: 1 };
     build::condition(ExprKind::Formula(ErrorFormula::Count(count)))
@@ -264,7 +186,7 @@ pub(crate) fn idle_within_bounds(
 }
 
 /// Returns a condition that holds wherever an action is enabled. It ignores the parameters of infinite types.
-fn may_be_enabled(action: &Action) -> Expr {
+pub(super) fn may_be_enabled(action: &Action) -> Expr {
     let (finite, ignored): (Vec<_>, Vec<_>) =
         action.parameters.iter().cloned().partition(|name| name.ty.sort().is_none());
     let is_ignored =
@@ -297,33 +219,4 @@ pub(crate) fn vacuous_instance(model: &RewritingModel, starts: &Starts) -> Optio
         warning = warning.label(span, "this must hold too");
     }
     Some(warning)
-}
-
-/// Warns about an `init` that seems to bound the size, beyond the instances that the search has seen.
-fn excluded_sizes(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic> {
-    let system = &model.core.system;
-    let conditions = &model.protocol.initial[model.protocol.parameters.conditions..];
-    let is_count =
-        |part: &Expr| matches!(part.kind, ExprKind::Size(_) | ExprKind::Sum(..) | ExprKind::Count(_));
-    let counting = conditions.iter().find(|condition| condition.contains(&is_count));
-
-    let mut starts = Starts::default();
-    for size in PROBED_SIZES {
-        let Ok(SelectedInstance { net, .. }) =
-            SelectedInstance::select(system, &Selection::Sizes(1..=size), budget)
-        else {
-            continue;
-        };
-        let probed = starts.probe(model.subject(), &net, &budget.with_work(PROBE_WORK));
-        if let Some(warning) = vacuous_instance(model, &starts) {
-            return Some(warning);
-        } else if probed == Err(NotBuilt::Stopped(Stop::Work)) {
-            // That shows nothing, and larger instances are harder still.
-            break;
-        }
-    }
-
-    let message = "some instances may have no initial state";
-    let warning = Diagnostic::new(&VACUOUS_INSTANCE, message, counting?.span, "this depends on the size");
-    Some(warning.help("every property would hold there vacuously; state a bound on the size with `assume`"))
 }

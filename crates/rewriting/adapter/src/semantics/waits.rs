@@ -126,10 +126,15 @@ impl Explainer<'_> {
     /// Returns the steps that count as a way out for a component.
     fn continuation(&self, component: ComponentId, local: Option<&LocalDeadlock>) -> Continuation {
         let instance = self.interpreter.instance;
-        let state = instance.state_slot(component).map(|slot| self.state[slot]);
-        local.map_or(Continuation::Any, |it| {
-            it.continuation_in(instance.protocol, instance.type_of(component), state)
-        })
+        let ty = instance.type_of(component);
+        let Some((local, watched)) = local.and_then(|local| Some((local, local.watched(ty)?))) else {
+            return Continuation::Any;
+        };
+
+        let condition = watched.is_idle(instance.protocol);
+        let is_idle =
+            self.interpreter.holds_for(&condition, &[reference(component)], self.state) == Ok(Ok(true));
+        local.continuation_for(ty, is_idle)
     }
 
     fn waits(&self, stuck: &[ComponentId], local: Option<&LocalDeadlock>) -> Result<Vec<Wait>, Stop> {

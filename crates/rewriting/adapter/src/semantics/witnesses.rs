@@ -8,7 +8,7 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::Response;
 use paramcheck_rewriting_protocol::property::Temporal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_strategy::instances::temporal::{Refutation, judge};
 
 /// Returns the property if it is a response whose quantified names say more than one component does.
@@ -25,7 +25,7 @@ pub(crate) fn with_bindings<'t>(instance: &Instance<'_>, temporal: &'t Temporal)
 pub(crate) fn violated_bindings(
     interpreter: &Interpreter<'_>,
     response: &Response,
-    assumption: &Assumption,
+    assumption: &Fairness,
     refutation: &Refutation,
 ) -> Option<Vec<String>> {
     let instance = interpreter.instance;

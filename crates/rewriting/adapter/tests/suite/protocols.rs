@@ -32,7 +32,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::check_with_defaults;
+use paramcheck_driver::check_truth;
 use paramcheck_interface::{
     About, CheckResult, Failure, Model, Options, PropertyId, Selection, Settings, StateSpace,
 };
@@ -76,7 +76,7 @@ fn check_watched(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Vec<CheckResult>, Failure> {
-    check_with_defaults(model, properties, &Options { shows_interim: true, ..*options }, budget)
+    check_truth(model, properties, &Options { shows_interim: true, ..*options }, budget)
 }
 
 /// The results for the default properties. `max_states` limits each search.

@@ -473,18 +473,22 @@ impl<'a, 's> Scope<'a, 's> {
         Ok(())
     }
 
-    /// Whether `other` skips a component or a variant.
+    /// Whether `other` skips a component, a variant or a number.
     fn is_denoted(&self, value: &Value<'a>) -> Outcome<bool> {
-        if matches!(value, Value::Variant(..)) {
+        if matches!(value, Value::Variant(..) | Value::Integer(_)) {
+            let may_equal = |declared: &Type<'a>| {
+                let content = if let Type::Optional(content) = declared { content } else { declared };
+                match value {
+                    Value::Integer(_) => {
+                        matches!(content, Type::Range(..) | Type::Natural(_) | Type::Integer(_))
+                    }
+                    _ => matches!(content, Type::Variants(_)),
+                }
+            };
             return any(&self.bindings, |binding| match &binding.role {
                 Role::Let => Ok(false),
-                Role::Argument(Type::Optional(content)) if !matches!(**content, Type::Variants(_)) => {
-                    Ok(false)
-                }
-                Role::Chosen | Role::Argument(Type::Variants(_) | Type::Optional(_)) => {
-                    Ok(binding.value.clone()? == *value)
-                }
-                Role::Argument(_) => Ok(false),
+                Role::Argument(declared) if !may_equal(declared) => Ok(false),
+                Role::Chosen | Role::Argument(_) => Ok(binding.value.clone()? == *value),
             });
         }
 

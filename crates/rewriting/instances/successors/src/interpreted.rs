@@ -17,8 +17,8 @@ use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr};
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Step};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Unit};
-use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_protocol::temporal::{Atom, Unit, action_of, is_unfair};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_temporal::formula::Atom as AtomId;
 use paramcheck_temporal::letter::{set, words};
 
@@ -101,15 +101,12 @@ impl Interpreted {
         &'a self,
         instance: &'a Instance<'a>,
         atoms: &'a [Atom],
-        assumption: &'a Assumption,
+        assumption: &'a Fairness,
         limits: &Limits<'a>,
     ) -> Runs<'a> {
         let kinds = atoms.iter().map(Atom::kind).collect();
         let max_bytes = limits.memory.map_or(usize::MAX, |bytes| bytes / 2);
-        let has_endings = match assumption {
-            Assumption::PerComponent(strength) => *strength == Strength::Unfair,
-            Assumption::PerAction(_) => true,
-        };
+        let has_endings = assumption.strengths().any(|strength| strength == Strength::Unfair);
         Runs {
             system: self,
             instance,
@@ -129,7 +126,7 @@ pub struct Runs<'a> {
     instance: &'a Instance<'a>,
     atoms: &'a [Atom],
     kinds: Vec<AtomKind>,
-    assumption: &'a Assumption,
+    assumption: &'a Fairness,
     /// Whether some step may be unfair.
     has_endings: bool,
     max_bytes: usize,
@@ -164,7 +161,8 @@ impl Runs<'_> {
     /// Returns the ended copy of a state, if it has one. If that is unknown, the search stops in the state itself.
     fn ended(&self, interpreter: &Interpreter<'_>, packed: &Packed) -> Option<Packed> {
         let state = &self.has_endings.then(|| unpack(interpreter, packed))?;
-        let is_required = |step: &Step| !self.assumption.is_unfair(self.instance, &step.label(self.instance));
+        let is_required =
+            |step: &Step| !is_unfair(self.assumption, self.instance, &step.label(self.instance));
         if interpreter.first_step(state, &is_required).ok()?.is_some() {
             return None;
         }
@@ -306,10 +304,9 @@ impl Labeled for Runs<'_> {
 
             // No fairness is owed to a step with a runtime error.
             let mut units = Vec::new();
-            for (unit, strength) in self.assumption.units(self.instance, &label) {
-                if target.is_some() && matches!(strength, Strength::Weak | Strength::Strong) {
-                    units.push((unit, strength == Strength::Strong));
-                }
+            let (unit, strength) = action_of(self.assumption, self.instance, &label);
+            if target.is_some() && matches!(strength, Strength::Weak | Strength::Strong) {
+                units.push((unit, strength == Strength::Strong));
             }
 
             each(labeled::Step { action, target: target.as_ref(), atoms: &letter, units: &units });

@@ -14,7 +14,8 @@ use paramcheck_program::goal::{self, Assumptions, Unit};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Label, Target};
+use paramcheck_rewriting_protocol::temporal::{Atom, Label, Target, action_of, is_unfair};
+use paramcheck_rewriting_rules::live;
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_unfolding::marking::ErrorCheck;
 use paramcheck_temporal::formula::Atom as AtomId;
@@ -35,7 +36,7 @@ pub fn runs<'a>(
     instance: &'a Instance<'a>,
     system: &'a ProtocolSystem,
     atoms: &[Atom],
-    assumption: &Assumption,
+    assumption: &live::Fairness,
     budget: &Budget,
 ) -> Result<Runs<'a>, NotBuilt> {
     let mut ground = Vec::new();
@@ -137,32 +138,28 @@ pub fn atom(
 pub fn assumptions(
     instance: &Instance<'_>,
     labels: &[Label],
-    assumption: &Assumption,
+    assumption: &live::Fairness,
     budget: &Budget,
 ) -> Result<Assumptions, Stop> {
     let mut numbers = FxHashMap::default();
     let mut units = Vec::new();
     for (command, label) in labels.iter().enumerate() {
         budget.check()?;
-        for (unit, strength) in assumption.units(instance, label) {
-            let number = *numbers.entry(unit).or_insert(units.len());
-            if number == units.len() {
-                let fairness = match strength {
-                    Strength::Unfair | Strength::Progress => Fairness::None,
-                    Strength::Weak => Fairness::Weak,
-                    Strength::Strong => Fairness::Strong,
-                };
-                units.push(Unit { name: format!("unit {number}"), fairness, steps: Vec::new() });
-            }
-            let steps = &mut units[number].steps;
-            if steps.last().is_none_or(|(last, _)| *last != command) {
-                steps.push((command, TRUE));
-            }
+        let (unit, strength) = action_of(assumption, instance, label);
+        let number = *numbers.entry(unit).or_insert(units.len());
+        if number == units.len() {
+            let fairness = match strength {
+                Strength::Unfair | Strength::Progress => Fairness::None,
+                Strength::Weak => Fairness::Weak,
+                Strength::Strong => Fairness::Strong,
+            };
+            units.push(Unit { name: format!("unit {number}"), fairness, steps: Vec::new() });
         }
+        units[number].steps.push((command, TRUE));
     }
     units.retain(|unit| unit.fairness != Fairness::None);
 
-    let optional = labels.iter().positions(|label| assumption.is_unfair(instance, label)).collect();
+    let optional = labels.iter().positions(|label| is_unfair(assumption, instance, label)).collect();
     Ok(Assumptions { units, optional, keeps_last: true })
 }
 

@@ -1,7 +1,8 @@
 //! The built-in property `local_deadlock`: no component is ever stuck.
 //!
-//! For each component `c`, it is `possible (some enabled step changes c | c may stop)`. If `c` has states, it must also be
-//! possible without `unfair` steps that such a step changes `c`, or that `c` may stop or is in an initial state.
+//! For each component `c`, it is `possible (some enabled step changes c | c may stop)`. It must also be
+//! possible without `unfair` steps that such a step changes `c`, or that `c` may stop or is *idle*: in an initial state, or
+//! with its initial values if no step changes its `state`.
 //! [`LocalDeadlock`] says which variables belong to `c`, and where it may stop. The searches, the provers and the checker all take the meaning from
 //! here. `docs/reference/properties.md` has the definition for users.
 
@@ -13,7 +14,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::live::{Liveness, NamedLiveness, Strength};
 
-use crate::model::build::{all, any, constant, equal, forall, not, read, truth, value};
+use crate::model::build::{all, any, constant, equal, forall, is, not, read, truth, value};
 use crate::model::{
     Arrow, Condition, Domain, Expr, ExprKind, Initial, Local, LocalId, Place, Protocol, Quantifier, Response,
     Statement, Type, UNBOUNDED, VariableId,
@@ -103,7 +104,11 @@ impl LocalDeadlock {
         for watched in &self.types {
             for valuation in watched.valuations(protocol) {
                 let state = valuation.iter().find(|(id, _)| protocol.is_state(*id)).map(|(_, value)| *value);
-                if self.continuation_in(protocol, watched.ty, state) == watched.continuation {
+                // Without a `state`, the valuation may not show whether the component is idle. So both conditions apply.
+                let is_idle = state.is_some_and(|it| initial_states(protocol, watched.ty).contains(&it));
+                if !watched.has_states(protocol)
+                    || self.continuation_for(watched.ty, is_idle) == watched.continuation
+                {
                     let property = watched.case(protocol, &valuation);
                     cases.push(Case { property, continuation: watched.continuation });
                 }
@@ -112,18 +117,49 @@ impl LocalDeadlock {
         cases
     }
 
-    /// Returns the steps that must be able to change a component whose `state` has this value, if it has one. If those that
-    /// are not `unfair` suffice, so do all.
-    pub fn continuation_in(&self, protocol: &Protocol, ty: TypeId, state: Option<i64>) -> Continuation {
+    /// Returns the steps that must be able to change a component of a type, which may be [idle](Watched::is_idle). If those
+    /// that are not `unfair` suffice, so do all.
+    pub fn continuation_for(&self, ty: TypeId, is_idle: bool) -> Continuation {
         let is_strict =
             |watched: &Watched| watched.ty == ty && watched.continuation == Continuation::WithoutUnfair;
-        if self.types.iter().any(is_strict)
-            && state.is_some_and(|it| !initial_states(protocol, ty).contains(&it))
-        {
+        if self.types.iter().any(is_strict) && !is_idle {
             Continuation::WithoutUnfair
         } else {
             Continuation::Any
         }
+    }
+
+    /// Returns the weaker property whose violations are certain to be stuck components, unless that is this one.
+    ///
+    /// A component without `states` may be idle although it lacks its initial values, since it can remember something.
+    /// Its program counter, if it has one, is among its enumerations. So it is certain to be busy only if all of these
+    /// have left their initial values.
+    pub fn without_doubts(&self, protocol: &Protocol) -> Option<LocalDeadlock> {
+        let mut certain = self.clone();
+        let mut has_doubts = false;
+        for watched in &mut certain.types {
+            if watched.continuation == Continuation::Any || watched.has_states(protocol) {
+                continue;
+            }
+
+            let is_counter = |id: &VariableId| {
+                matches!(protocol.variables[*id].ty.domain, Domain::Enumeration(_))
+                    && protocol.operand_names(*id).len() == 1
+            };
+            let counters = watched.variables.iter().copied().filter(is_counter).collect_vec();
+            if counters.len() == 1 && watched.variables.len() == 1 {
+                continue;
+            }
+
+            let mut reasons = vec![watched.may_stop.clone(), truth(counters.is_empty())];
+            for (&id, brackets) in counters.iter().cartesian_product(brackets(protocol, watched.ty)) {
+                let (id, initial) = start(protocol, id, brackets);
+                reasons.push(watched.has_initial_value(protocol, id, initial));
+            }
+            watched.may_stop = any(reasons);
+            has_doubts = true;
+        }
+        has_doubts.then_some(certain)
     }
 }
 
@@ -281,22 +317,39 @@ impl Watched {
         watched
     }
 
-    /// Returns the description of the same type in which no `unfair` step counts, and a component may stop in an initial
-    /// state. There is none if this one implies it.
+    /// Whether some step changes the `state` of the type.
+    pub fn has_states(&self, protocol: &Protocol) -> bool {
+        self.variables.iter().any(|id| protocol.is_state(*id))
+    }
+
+    /// Returns the condition that the component is idle, so that it may wait for an `unfair` step such as a request.
+    pub fn is_idle(&self, protocol: &Protocol) -> Expr {
+        match &protocol.states[self.ty] {
+            Some(states) if self.has_states(protocol) => {
+                let initial = initial_states(protocol, self.ty);
+                any(initial.iter().map(|value| self.has_value(protocol, states.variable, *value)))
+            }
+            _ => self.is_as_initially.clone(),
+        }
+    }
+
+    /// Returns the description of the same type in which no `unfair` step counts, and a component may stop while it is
+    /// idle. There is none if this one implies it.
     fn without_unfair(&self, protocol: &Protocol) -> Option<Watched> {
-        let states = protocol.states[self.ty].as_ref()?;
-        let initial = initial_states(protocol, self.ty);
-        let can_wait = self.variables.contains(&states.variable)
-            && self
-                .unfinished_values(protocol, states.variable)?
-                .iter()
-                .any(|value| !initial.contains(value));
+        let can_wait = match &protocol.states[self.ty] {
+            Some(states) if self.has_states(protocol) => {
+                let initial = initial_states(protocol, self.ty);
+                self.unfinished_values(protocol, states.variable)?
+                    .iter()
+                    .any(|value| !initial.contains(value))
+            }
+            _ => !is(&self.is_as_initially, true),
+        };
         if !can_wait || !protocol.fairness.strengths().contains(&Strength::Unfair) {
             return None;
         }
 
-        let is_initial = initial.iter().map(|value| self.has_value(protocol, states.variable, *value));
-        let may_stop = any(is_initial.chain([self.may_stop.clone()]));
+        let may_stop = any([self.is_idle(protocol), self.may_stop.clone()]);
         Some(Watched { may_stop, continuation: Continuation::WithoutUnfair, ..self.clone() })
     }
 
@@ -460,7 +513,8 @@ impl Watched {
             if protocol.is_state(id) { value } else { format!("{} == {value}", variable.name) }
         });
         let type_name = &protocol.architecture.types[self.ty].name;
-        let may_stop_there = self.is_resource || protocol.termination.is_some();
+        let may_be_idle = self.continuation == Continuation::WithoutUnfair && !self.has_states(protocol);
+        let may_stop_there = self.is_resource || protocol.termination.is_some() || may_be_idle;
         let mut text = match equations.join(" & ") {
             equations if equations.is_empty() => {
                 format!("every {type_name} can always get to where it may stop")

@@ -1,7 +1,7 @@
 //! Temporal properties of a protocol, and the fairness under which they are checked.
 //!
-//! Both `live` and LTL properties become [`Obligation`]s of an instance. Declared fairness applies to
-//! actions, like WF and SF in TLA+. In a model without declarations, LTL can be fair to components instead.
+//! Both `live` and LTL properties become [`Obligation`]s of an instance. Fairness applies to
+//! actions, like WF and SF in TLA+.
 
 use std::convert::Infallible;
 
@@ -103,7 +103,7 @@ impl Continuation {
 
         // The strength depends neither on the arguments nor on the transitions.
         let label = Label::new(instance, origin, &[]);
-        action_of(&instance.protocol.fairness, instance, &label).1 != Strength::Unfair
+        !is_unfair(&instance.protocol.fairness, instance, &label)
     }
 
     /// Whether the continuation may take the steps of an action.
@@ -229,15 +229,6 @@ pub enum Demand {
     Possible(Target),
 }
 
-/// A fairness assumption.
-#[derive(Clone, Debug)]
-pub enum Assumption {
-    /// The fairness of each action and port.
-    PerAction(Fairness),
-    /// The same fairness for each component.
-    PerComponent(Strength),
-}
-
 /// The subject of a fairness condition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Unit {
@@ -247,8 +238,6 @@ pub enum Unit {
     Interaction(usize, InteractionId, Divided),
     /// The members of a union in which one component takes part, at a node or else as actions.
     Union(usize, ComponentId, Option<usize>),
-    /// A component.
-    Component(ComponentId),
 }
 
 /// The participants that divide an interaction, each with its transition.
@@ -335,25 +324,9 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
     }
 }
 
-impl Assumption {
-    /// Returns the units that take part in a step, each with its fairness.
-    pub fn units(&self, instance: &Instance<'_>, label: &Label) -> Vec<(Unit, Strength)> {
-        match self {
-            Assumption::PerComponent(strength) => {
-                let components = label
-                    .actors(instance)
-                    .into_iter()
-                    .chain(label.participants.iter().map(|participant| participant.component));
-                components.unique().map(|component| (Unit::Component(component), *strength)).collect()
-            }
-            Assumption::PerAction(fairness) => vec![action_of(fairness, instance, label)],
-        }
-    }
-
-    /// Whether a run may end although this step is enabled.
-    pub fn is_unfair(&self, instance: &Instance<'_>, label: &Label) -> bool {
-        self.units(instance, label).iter().any(|(_, strength)| *strength == Strength::Unfair)
-    }
+/// Whether a run may end although this step is enabled.
+pub fn is_unfair(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> bool {
+    action_of(fairness, instance, label).1 == Strength::Unfair
 }
 
 impl Instance<'_> {

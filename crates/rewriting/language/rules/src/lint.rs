@@ -7,7 +7,7 @@ mod arrows;
 pub(crate) mod live;
 mod never;
 mod regions;
-pub(crate) mod relations;
+pub mod relations;
 mod unused;
 
 use paramcheck_text::diagnostic::Diagnostic;

@@ -5,7 +5,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, Participant, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Arrow, CHOICE, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Unit};
+use paramcheck_rewriting_protocol::temporal::{Unit, action_of};
 use paramcheck_rewriting_rules::live::fairness::Subject;
 use paramcheck_rewriting_rules::live::print::declaration;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
@@ -66,7 +66,7 @@ impl<'a> Cycle<'a> {
 
     /// Returns the name of a step to which the cycle would be unfair under `fairness`.
     pub fn neglected_step(&self, fairness: Fairness) -> Option<String> {
-        unfair_cycle(self.instance, &Assumption::PerAction(fairness), &self.states, &self.enabled, self.taken)
+        unfair_cycle(self.instance, &fairness, &self.states, &self.enabled, self.taken)
     }
 
     /// Says why the cycle is fair to the actions of the `waiting` component, or else to all actions, and which finer
@@ -75,8 +75,7 @@ impl<'a> Cycle<'a> {
         if strongest(fairness) < Strength::Weak {
             return CycleRemarks::default();
         }
-        let assumption = Assumption::PerAction(fairness.clone());
-        let action_of = |step: &Step| assumption.units(self.instance, &step.label(self.instance)).remove(0);
+        let action_of = |step: &Step| action_of(fairness, self.instance, &step.label(self.instance));
         let fired: FxHashSet<_> = self.taken.iter().map(|step| action_of(step).0).collect();
         let mut enabled = FxHashSet::default();
         let mut offers = Vec::new();

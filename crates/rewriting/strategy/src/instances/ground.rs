@@ -16,7 +16,8 @@ use paramcheck_program::expression::{Expression, VariableId};
 use paramcheck_program::goal::{Assumptions, Atom, Claim, Goal, Modality};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, Obligation, numbered_atoms};
+use paramcheck_rewriting_protocol::temporal::{Demand, Obligation, numbered_atoms};
+use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_successors::triples::InstanceNames;
 use paramcheck_rewriting_successors::{ground, runs};
@@ -33,7 +34,7 @@ pub enum Task {
     /// A safety property. A state that may violate it only because of the bounds does not count, so there are no proofs.
     Safety(Violation),
     /// One obligation of a temporal property.
-    Temporal(Box<Obligation>, Assumption),
+    Temporal(Box<Obligation>, Fairness),
 }
 
 /// The commands of an instance, with some properties.

@@ -11,6 +11,7 @@ use itertools::{Itertools, izip};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_interface::Selection;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_rules::rule::{Rule, RuleId};
 use paramcheck_rewriting_rules::system::System;
@@ -231,6 +232,29 @@ pub fn least_selection(protocol: &Protocol) -> Option<Selection> {
     let system = &protocol.architecture;
     let tree = least_instance(protocol)?;
     Some(Selection::Tree(print_term(&system.without_bounds(), &system.strip_bounds(&tree))))
+}
+
+/// Returns a small instance with at least the `required` numbers of components.
+pub fn tree_with_at_least(system: &System, required: &[usize]) -> Option<RewritingTree> {
+    let (_, derivation) = with_at_least(system, required)?;
+    let mut tree = RewritingTree::new(Vec::new());
+    derivation.append_to(system, &mut tree);
+    Some(system.with_initial_values(&tree))
+}
+
+/// Whether the assumptions may allow more than `count` components of a type.
+pub fn may_exceed(protocol: &Protocol, ty: TypeId, count: u64) -> bool {
+    let negated = only(&protocol.architecture, ty.index(), -1);
+    !contradicts_assumptions(protocol, &[at_most(protocol, &negated, -i128::from(count) - 1)])
+}
+
+/// Returns the largest total size that the assumptions allow, if it is at most `limit`.
+pub fn largest_admitted(protocol: &Protocol, limit: usize) -> Option<usize> {
+    let negated = vec![-1; protocol.architecture.types.len()];
+    let is_bound = |total: &usize| {
+        contradicts_assumptions(protocol, &[at_most(protocol, &negated, -(*total as i128) - 1)])
+    };
+    if is_bound(&limit) { (0..=limit).find(is_bound) } else { None }
 }
 
 /// Returns a small instance with at least the `required` numbers of components, and its sizes.

@@ -1,5 +1,7 @@
 //! Finds out which instances have an initial state. A proof needs one that has, and must point out those that have none.
 
+pub mod limit;
+
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -14,6 +16,7 @@ use paramcheck_rewriting_unfolding::enumerate::balanced_tree;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
+use self::limit::SizeRecord;
 use crate::instances::encoded::Encoded;
 use crate::instances::enumeration::Enumeration;
 use crate::instances::initial::initial_state;
@@ -32,6 +35,8 @@ const TRIED_PER_SIZE: usize = 64;
 pub struct Starts {
     /// For each size, the first instance without an initial state, apart from those that the assumptions exclude.
     pub vacuous: BTreeMap<usize, RewritingTree>,
+    /// The same instances, and those that have an initial state, by their sizes per type.
+    pub by_sizes: SizeRecord,
     /// The size of the smallest instance that has an initial state.
     pub smallest_nonvacuous: Option<usize>,
     /// The free parameters that had only a few of their values in some searched instance. Such an instance does not
@@ -50,7 +55,7 @@ impl Starts {
     pub fn record(&mut self, protocol: &Protocol, encoded: &Encoded<'_>) {
         let pinned = encoded.system().map(|(instance, _)| lacking_values(instance)).unwrap_or_default();
         if !encoded.is_excluded() {
-            self.note(encoded.net, encoded.has_initial_state(), pinned);
+            self.note(protocol, encoded.net, encoded.has_initial_state(), pinned);
         }
 
         let Some((instance, system)) = encoded.system() else { return };
@@ -78,19 +83,21 @@ impl Starts {
         }
 
         let state = budget.bounded(INSTANCE_WORK, |budget| initial_state(&instance, budget))?;
-        self.note(net, state.is_some(), lacking_values(&instance));
+        self.note(subject.protocol, net, state.is_some(), lacking_values(&instance));
         if self.start.is_none() {
             self.start = state.map(|state| checked(&instance, &state));
         }
         Ok(())
     }
 
-    fn note(&mut self, net: &Net, has_initial_state: bool, pinned: Vec<VariableId>) {
+    fn note(&mut self, protocol: &Protocol, net: &Net, has_initial_state: bool, pinned: Vec<VariableId>) {
         let size = net.components().len();
         if has_initial_state {
             self.smallest_nonvacuous = self.smallest_nonvacuous.into_iter().chain([size]).min();
+            self.by_sizes.add_started(&protocol.architecture, net.tree());
         } else if pinned.is_empty() {
             self.vacuous.entry(size).or_insert_with(|| net.tree().clone());
+            self.by_sizes.add_vacuous(&protocol.architecture, net.tree());
         }
         self.pinned.extend(pinned);
     }

@@ -13,8 +13,7 @@ use paramcheck_interface::{Bug, Options, Property, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_protocol::temporal::Assumption;
-use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_unfolding::net::Net;
@@ -75,7 +74,7 @@ pub struct Query<'a> {
     pub goal: &'a Goal,
     /// For a temporal property, the assumptions that have no counterexample so far, the weakest first. By default,
     /// only the model's own assumption is tried.
-    pub assumptions: Vec<Assumption>,
+    pub assumptions: Vec<Fairness>,
     /// The fairness levels that have been dropped from `assumptions`, each with the instance that violates it.
     pub refuted_levels: BTreeMap<Strength, RewritingTree>,
     /// The counterexample, or the internal error.
@@ -546,7 +545,7 @@ impl Sweep<'_> {
             Err(reason) => return Ok(Ok(Status::Unknown(crate::instances::safety::not_built(reason)))),
         };
         if query.assumptions.is_empty() {
-            query.assumptions.push(self.subject.assumption(temporal));
+            query.assumptions.push(self.subject.assumption());
         }
 
         loop {
@@ -558,9 +557,8 @@ impl Sweep<'_> {
                 return Ok(checked.status.and_then(|status| status.try_map(violated)));
             }
 
-            if let Assumption::PerAction(fairness) = query.assumptions.remove(0) {
-                query.refuted_levels.insert(strongest(&fairness), instance.net.tree().clone());
-            }
+            let refuted = query.assumptions.remove(0);
+            query.refuted_levels.insert(strongest(&refuted), instance.net.tree().clone());
         }
     }
 }

@@ -14,8 +14,8 @@ use paramcheck_explicit::system::{Action, Halt, Packed, StateGoal};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Atom, Continuation, Label};
-use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_protocol::temporal::{Atom, Continuation, Label};
+use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_successors::interpreted::{self, Interpreted};
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::runs::{runs, without_choices};
@@ -72,7 +72,7 @@ pub trait Searchable {
 pub struct Question<'a> {
     pub(super) formula: &'a Formula<formula::Atom>,
     pub(super) atoms: &'a [Atom],
-    pub(super) assumption: &'a Assumption,
+    pub(super) assumption: &'a Fairness,
     /// The steps by which the atom [`GOAL`] must remain reachable, unless the formula must hold.
     pub(super) possible_by: Option<Continuation>,
 }
@@ -197,7 +197,8 @@ impl Searchable for Interpreted {
         _: Reduction,
         limits: &Limits<'_>,
     ) -> Searched {
-        let runs = &self.runs(instance, &[], &Assumption::PerComponent(Strength::Progress), limits);
+        let no_fairness = Fairness::default();
+        let runs = &self.runs(instance, &[], &no_fairness, limits);
         let is_terminated = |packed: &Packed, is_dead: bool| {
             if !is_dead {
                 return Some(false);

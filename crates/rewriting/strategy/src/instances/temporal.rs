@@ -14,9 +14,9 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::Expr;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{
-    Assumption, Atom, Continuation, Demand, Obligation, Selector, Target, numbered_atoms,
+    Atom, Continuation, Demand, Obligation, Selector, Target, action_of, is_unfair, numbered_atoms,
 };
-use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::{End, Kind, Run};
@@ -75,7 +75,7 @@ pub fn check(
     instance: &Instance<'_>,
     system: &dyn Searchable,
     obligations: &[Obligation],
-    assumption: &Assumption,
+    assumption: &Fairness,
     limits: &Limits<'_>,
 ) -> Checked {
     let mut is_doubtful = false;
@@ -204,7 +204,7 @@ fn search_obligation(
     instance: &Instance<'_>,
     system: &dyn Searchable,
     obligation: &Obligation,
-    assumption: &Assumption,
+    assumption: &Fairness,
     limits: &Limits<'_>,
 ) -> Checked {
     let limits = &Limits { order: Order::NearestFirst, job: None, ..*limits };
@@ -218,7 +218,7 @@ fn search_obligation(
 
     let is_possibility = possible_by.is_some();
     // A goal remains possible even where a run may end.
-    let assumption = if is_possibility { &Assumption::PerComponent(Strength::Progress) } else { assumption };
+    let assumption = if is_possibility { &Fairness::default() } else { assumption };
     let question = Question { formula: &formula, atoms: &atoms, assumption, possible_by };
     let report = match system.decide(instance, &question, limits) {
         Ok(report) => report,
@@ -249,7 +249,7 @@ pub(crate) fn recheck(
     system: &dyn Searchable,
     run: &paramcheck_explicit::result::Run,
     obligation: &Obligation,
-    assumption: &Assumption,
+    assumption: &Fairness,
 ) -> Result<Found<Refutation>, Stop> {
     let loop_from = if let End::Loop(from) = run.end { Some(from) } else { None };
     let lasso = match lift(interpreter, system, run)? {
@@ -275,7 +275,7 @@ pub fn judge(
     interpreter: &Interpreter<'_>,
     lasso: &Lasso,
     obligation: &Obligation,
-    assumption: &Assumption,
+    assumption: &Fairness,
 ) -> Result<Truth, Stop> {
     let instance = interpreter.instance;
     let Lasso { run, loop_from } = lasso;
@@ -308,7 +308,7 @@ pub fn judge(
         }
         None if enabled[run.steps.len()]
             .iter()
-            .all(|step| assumption.is_unfair(instance, &step.label(instance))) =>
+            .all(|step| is_unfair(assumption, instance, &step.label(instance))) =>
         {
             End::Stops
         }
@@ -363,19 +363,15 @@ pub(super) fn undecided() -> Truth {
 /// of its states.
 pub(crate) fn unfair_cycle(
     instance: &Instance<'_>,
-    assumption: &Assumption,
+    assumption: &Fairness,
     states: &[&State],
     enabled: &[Vec<Step>],
     taken: &[Step],
 ) -> Option<String> {
     // No fairness is owed to a step with a fault.
-    let units = |step: &Step| {
-        if step.target.is_err() {
-            return Vec::new();
-        }
-        Vec::from_iter(assumption.units(instance, &step.label(instance)))
-    };
-    let units_of = |step| units(step).into_iter().map(|(unit, _)| unit);
+    let owed =
+        |step: &Step| step.target.is_ok().then(|| action_of(assumption, instance, &step.label(instance)));
+    let units_of = |step| owed(step).map(|(unit, _)| unit);
     let by_state: Vec<FxHashSet<_>> =
         enabled.iter().map(|steps| steps.iter().flat_map(units_of).collect()).collect();
     // A trace does not distinguish steps with the same name and effect. They can take turns in successive rounds.
@@ -394,6 +390,6 @@ pub(crate) fn unfair_cycle(
     let mut steps =
         states.iter().zip(enabled).flat_map(|(state, steps)| steps.iter().map(move |step| (state, step)));
     steps
-        .find(|(_, step)| units(step).into_iter().any(is_starved))
+        .find(|(_, step)| owed(step).is_some_and(is_starved))
         .map(|(state, step)| instance.step_name(state, step))
 }

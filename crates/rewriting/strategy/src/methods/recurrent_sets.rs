@@ -12,7 +12,7 @@ use paramcheck_rewriting_automata::tuning::dropping::WORK_BEFORE;
 use paramcheck_rewriting_automata::tuning::fairness_levels::{STATES_PER_RECURRENT_SET, WORK_BELOW};
 use paramcheck_rewriting_certificate::check::live::LivenessClaim;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Continuation};
+use paramcheck_rewriting_protocol::temporal::Continuation;
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_translation::expansion::Expansion;
@@ -200,7 +200,7 @@ impl<'p, 's> Search<'p, 's> {
             }
 
             let mut query = problem.query(task);
-            query.assumptions = vec![Assumption::PerAction(level.clone())];
+            query.assumptions = vec![level.clone()];
             match problem.search_instance(&tree, query, STATES_PER_RECURRENT_SET, budget) {
                 Ok(Status::Proved(())) => task.cleared.push(tree),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),

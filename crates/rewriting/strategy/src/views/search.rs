@@ -8,7 +8,6 @@ use paramcheck_checker::verifiers::Verifier;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
-use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
@@ -53,7 +52,7 @@ impl<'s> Problem<'s> {
     /// Returns the search for a counterexample to `task`, under the fairness levels that are not refuted yet.
     pub(crate) fn query(&self, task: &Task<'_>) -> Query<'s> {
         let mut query = Query::with_all_levels(self.subject, task.id);
-        while let [Assumption::PerAction(weakest), _, ..] = &query.assumptions[..]
+        while let [weakest, _, ..] = &query.assumptions[..]
             && task.refuted_levels.contains_key(&strongest(weakest))
         {
             query.assumptions.remove(0);

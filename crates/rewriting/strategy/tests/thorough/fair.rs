@@ -8,7 +8,6 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Truth, Unknown};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_rules::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::safety::{Counterexample, no_system};
@@ -33,7 +32,7 @@ fn search(
             Ok(system) => system,
             Err(reason) => return Status::Unknown(no_system(reason, limits.max_states).expect("a limit")),
         };
-        let assumption = Assumption::PerAction(instance.protocol.fairness.clone());
+        let assumption = instance.protocol.fairness.clone();
         check(instance, &system, &instance.obligations(live), &assumption, limits)
             .status
             .expect("the lasso passes its recheck")
@@ -145,7 +144,7 @@ fn search_and_check_agree_on_random_walks() {
     for case in seeds(100, 100).filter_map(Case::new) {
         with_instance(&case.system, &case.net, &case.fairness, |instance| {
             let interpreter = Interpreter::new(instance, &budget);
-            let assumption = Assumption::PerAction(instance.protocol.fairness.clone());
+            let assumption = instance.protocol.fairness.clone();
             let lassos: Vec<Lasso> = (0..20).map(|_| random_lasso(&interpreter, &mut random)).collect();
             for NamedLiveness { form, .. } in &case.lives {
                 let holds = case.holds(form, &case.fairness);

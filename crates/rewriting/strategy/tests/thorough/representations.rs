@@ -8,7 +8,6 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_protocol::instance::{Instance, Representation, State, signature};
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::property::{Definitions, Goal, Violation};
-use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::instances::safety::search;
 use paramcheck_rewriting_strategy::instances::system::Searchable;
@@ -82,7 +81,7 @@ fn summary(
                     Ok(run.steps.len())
                 }),
             Goal::Temporal(temporal) => {
-                let assumption = Assumption::PerAction(instance.protocol.fairness.clone());
+                let assumption = instance.protocol.fairness.clone();
                 let required = obligations(instance, temporal).ok()?.ok()?;
                 check(instance, system, &required, &assumption, limits).status.unwrap().try_map(|_| Ok(0))
             }

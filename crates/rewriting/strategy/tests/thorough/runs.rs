@@ -11,7 +11,7 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Ltl;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::fairness::ltl_assumption;
+use paramcheck_rewriting_strategy::fairness::granted;
 use paramcheck_rewriting_strategy::instances::temporal::{self, Lasso};
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_syntax::parser::parse_property;
@@ -37,7 +37,7 @@ fn violation(system: &NetModel, net: &Net, property: &Ltl, fairness: Fairness) -
     with_instance(system, net, &system.fairness, |instance| {
         let commands = ProtocolSystem::new(instance, 1, &budget).unwrap();
         let obligations = [instance.obligation(property).unwrap()];
-        let assumption = ltl_assumption(Some(fairness), &instance.protocol.fairness);
+        let assumption = granted(Some(fairness), &instance.protocol.fairness);
         match temporal::check(instance, &commands, &obligations, &assumption, &Limits::new(&budget))
             .status
             .unwrap()
@@ -59,7 +59,7 @@ fn judge(
     budget: &Budget,
 ) -> Truth {
     with_instance(system, net, &system.fairness, |instance| {
-        let assumption = ltl_assumption(fairness, &instance.protocol.fairness);
+        let assumption = granted(fairness, &instance.protocol.fairness);
         temporal::judge(
             &Interpreter::new(instance, budget),
             lasso,

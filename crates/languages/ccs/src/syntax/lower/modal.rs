@@ -8,9 +8,10 @@ use paramcheck_reference::modal::{Formula, Part, PartId};
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::property::Resolution;
+use super::reach::{self, Scope};
 use super::report::Report;
 use super::vacuous::{restricted, warn_if_restricted};
-use crate::syntax::ast::{Action, ActionKind, Modal};
+use crate::syntax::ast::{Action, ActionKind, Modal, Process};
 use crate::syntax::codes::meaning::ABSENT_ACTION;
 use crate::syntax::model::{LabelId, System};
 use crate::syntax::print;
@@ -23,6 +24,53 @@ pub(super) fn lower(formula: &Modal, system: &System, warnings: &mut Report) -> 
         Builder { system, resolution, restricted: restricted(system), parts: IndexVec::new(), warnings };
     let root = builder.part(formula);
     Formula { parts: builder.parts, root }
+}
+
+/// Returns the actions in the parts of the file that `process` does not use. `roots` are the processes outside definitions.
+pub(super) fn actions_of_others(
+    scope: &Scope<'_>,
+    roots: &[&Process],
+    process: &Process,
+) -> BTreeSet<String> {
+    let own = reach::from(scope, process).definitions;
+    let definitions = scope.definitions.iter().enumerate().filter(|(position, _)| !own.contains(position));
+
+    let written = print::process(process);
+    let roots = roots.iter().copied().filter(|root| print::process(root) != written);
+    definitions.map(|(_, definition)| &definition.body).chain(roots).flat_map(Process::actions).collect()
+}
+
+/// Whether `formula` is true only because of actions that `system` cannot perform. Those of `others` do not count, since
+/// a formula that distinguishes two processes may name them.
+pub(super) fn is_vacuous(formula: &Modal, system: &System, others: &BTreeSet<String>) -> bool {
+    let resolution = Resolution::new(system);
+    let restricted = restricted(system);
+    let is_impossible = |action: &Action| {
+        let name = print::action(action);
+        let is_hidden = resolution.matching(action).iter().all(|label| restricted.contains(label));
+        is_hidden && name != "eps" && !others.contains(&name)
+    };
+    constant_value(formula, &is_impossible) == Some(true) && constant_value(formula, &|_| false).is_none()
+}
+
+/// Returns the value that a formula has in every state, if that follows from the actions that pass `is_impossible`.
+fn constant_value(formula: &Modal, is_impossible: &dyn Fn(&Action) -> bool) -> Option<bool> {
+    match formula {
+        Modal::Not(inner) => constant_value(inner, is_impossible).map(|value| !value),
+        Modal::And(conjuncts) => {
+            let values: Vec<_> = conjuncts.iter().map(|part| constant_value(part, is_impossible)).collect();
+            if values.contains(&Some(false)) {
+                Some(false)
+            } else {
+                (!values.contains(&None)).then_some(true)
+            }
+        }
+        Modal::Diamond { actions: Some(actions), .. } if actions.iter().all(is_impossible) => Some(false),
+        Modal::Until(_, action, _) if is_impossible(action) => Some(false),
+        Modal::Diamond { inner, .. } | Modal::Until(_, _, inner) | Modal::Diverges(inner) => {
+            constant_value(inner, is_impossible).filter(|value| !value)
+        }
+    }
 }
 
 struct Builder<'a> {

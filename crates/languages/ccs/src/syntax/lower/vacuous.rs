@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::property::checks;
@@ -55,7 +56,7 @@ pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
 }
 
 /// Returns the labels that the outermost restrictions forbid.
-pub(super) fn restricted(system: &System) -> BTreeSet<LabelId> {
+pub(crate) fn restricted(system: &System) -> BTreeSet<LabelId> {
     let mut restricted = BTreeSet::new();
     let mut root = system.root;
     // This terminates because a term has a greater id than its operands.
@@ -105,6 +106,24 @@ fn constant<'a>(written: &'a ast::Formula, formula: &Formula) -> Option<(bool, &
         }
         _ => None,
     }
+}
+
+/// Whether a condition is true in every state of every system, because each step has only one label.
+pub(crate) fn is_tautology(condition: &Formula) -> bool {
+    let done = condition.atoms().into_iter().filter(|atom| matches!(atom, Atom::Did(_)));
+    let labels: BTreeSet<_> = done.filter_map(Atom::labels).flatten().collect();
+    if labels.len() > MAX_PARTS {
+        return false;
+    }
+
+    // The last step has one of these labels, or another.
+    let mut cases = labels.into_iter().map(Some).chain([None]);
+    cases.all(|last| {
+        condition.is_trivial_given(&|atom| match atom {
+            Atom::Did(labels) => Some(last.is_some_and(|last| labels.iter().contains(last))),
+            _ => None,
+        })
+    })
 }
 
 /// Returns the action and its labels if the formula is `did a`.

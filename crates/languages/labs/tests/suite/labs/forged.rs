@@ -40,7 +40,7 @@ fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str
             let properties = select(&mut *model, &requests).properties;
             assert_eq!(properties.len(), requests.len(), "{what}");
             let options = Options { max_steps, ..Options::default() };
-            for result in check_all(&*model, &properties, &Plan::default(), &options, &budget).unwrap() {
+            for result in check_all(&*model, &properties, &Plan::for_truth(), &options, &budget).unwrap() {
                 let Some(json) = result.unwrap().trace().map(|trace| serde_json::to_string(trace).unwrap())
                 else {
                     continue;

@@ -98,7 +98,7 @@ impl Others {
             let engine = column.engine.clone();
             let system = model.summary().title;
             let emulate = |budget: &Budget| {
-                let plan = Plan { engines: &[&engine], ..Plan::default() };
+                let plan = Plan { engines: &[&engine], ..Plan::for_truth() };
                 match check_all(model, &[id], &plan, options, budget).and_then(|mut all| Ok(all.remove(0)?)) {
                     Ok(CheckResult { status: Status::Unknown { unknown }, .. }) => Err(unknown),
                     Ok(result) => Ok(result.verdict()),

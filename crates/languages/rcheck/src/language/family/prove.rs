@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Instant};
-use paramcheck_driver::{check_with_defaults, share};
+use paramcheck_driver::{check_truth, share};
 use paramcheck_interface::{
     Advice, CheckResult, Checker, Decided, Detail, Failure, Fairness, Kind, Options, PropertyId, Reason,
     Status, Unknown, Verdict,
@@ -92,7 +92,9 @@ impl<'a> Prover<'a> {
             Err(Failure::Stopped(stop)) => self.agents.result(id, Unknown::from(stop).into()),
             other => other?,
         };
-        Ok(CheckResult { property: self.agents.property(id).clone(), elapsed: begin.elapsed(), ..result })
+        let mut property = self.agents.property(id).clone();
+        property.vacuity.clone_from(&result.property.vacuity);
+        Ok(CheckResult { property, elapsed: begin.elapsed(), ..result })
     }
 
     fn search_and_prove(&mut self, id: PropertyId, budget: &Budget) -> Result<CheckResult, Failure> {
@@ -191,6 +193,11 @@ impl<'a> Prover<'a> {
         result
             .details
             .push(Detail::verbose("obligations", attempt.target.translation.obligations.join(", ")));
+        if let Some(first) = attempt.results.first()
+            && attempt.results.iter().all(|obligation| obligation.property.vacuity.is_some())
+        {
+            result.property.vacuity.clone_from(&first.property.vacuity);
+        }
         result.evidence = Some(Arc::new(Evidence { main: attempt, faults }));
         Ok(result)
     }
@@ -201,7 +208,8 @@ impl<'a> Prover<'a> {
         {
             return Ok(known.clone());
         }
-        let results = check_with_defaults(&*target.model, &target.obligations, &self.options, budget)?;
+        // One vacuous obligation does not make the SPEC vacuous.
+        let results = check_truth(&*target.model, &target.obligations, &self.options, budget)?;
         assert_eq!(results.len(), target.obligations.len(), "each obligation has one result");
         let attempt = Arc::new(Attempt { target, results });
         if budget.check().is_ok() && attempt.results.iter().all(|result| result.stop().is_none()) {

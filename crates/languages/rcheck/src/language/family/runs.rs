@@ -200,6 +200,7 @@ fn restricted_start(initial: &State, system: &System, images: &[Option<InstanceI
 pub(super) fn violation(system: &System, goal: Goal, found: Violation, budget: &Budget) -> Option<Violation> {
     match goal {
         Goal::Fault => found.fault.is_some().then_some(found),
+        Goal::Skipped => None,
         Goal::Deadlock => (found.run.end == End::Deadlock).then_some(found),
         Goal::Spec(position, fairness) => {
             let value = |run: &Run| truth(system, &system.specs[position], run);

@@ -205,6 +205,7 @@ impl<'a> Validator<'a> {
             let found = correspondence.follow(trace, self.budget)?;
             values.push(match goal {
                 Goal::Fault => found.fault.map(|_| false),
+                Goal::Skipped => None,
                 _ if found.fault.is_some() => None,
                 Goal::Deadlock => Some(found.run.end != End::Deadlock),
                 Goal::Spec(position, _) => {

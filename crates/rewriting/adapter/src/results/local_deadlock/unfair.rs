@@ -83,12 +83,15 @@ pub(crate) fn rescue(
     };
 
     let ty = &instance.protocol.architecture.types[instance.type_of(component)].name;
-    let waiting = instance.protocol.symbol(state[instance.state_slot(component)?]);
-    let text = format!(
-        "unless this wait is the bug: {condition}; if {} may stay in `{waiting}` forever, add `final {waiting};`, which also \
-         weakens `deadlock`",
-        one(ty)
-    );
+    let has_states = local.watched(instance.type_of(component))?.has_states(instance.protocol);
+    let remedy = match instance.state_slot(component) {
+        Some(slot) if has_states => {
+            let waiting = instance.protocol.symbol(state[slot]);
+            format!("if {} may stay in `{waiting}` forever, add `final {waiting};`", one(ty))
+        }
+        _ => format!("if {} may keep these values forever, say so with `final when`", one(ty)),
+    };
+    let text = format!("unless this wait is the bug: {condition}; {remedy}, which also weakens `deadlock`");
     Some(Rescue { remark, advice: Advice { text, command: Vec::new() } })
 }
 
@@ -161,7 +164,9 @@ pub(super) fn limits(protocol: &Protocol, local: &LocalDeadlock) -> Vec<String> 
         let ty = &protocol.architecture.types[watched.ty].name;
         let excuse = format!("counts as moving if an `unfair` step ({}) can change it", alternatives(&names));
         remarks.push(match &initial_states(protocol, watched.ty)[..] {
-            [] => format!("{ty} has no `states`, so it {excuse}"),
+            _ if !watched.has_states(protocol) => {
+                format!("with its initial values, {} {excuse}; to check a wait, record it in a variable", one(ty))
+            }
             [_] => format!("in its initial state, {} {excuse}; to check a wait, give it a state of its own", one(ty)),
             several => {
                 let states = several.iter().map(|state| quoted(protocol.symbol(*state).to_owned())).collect_vec();
@@ -177,7 +182,7 @@ pub(super) fn limits(protocol: &Protocol, local: &LocalDeadlock) -> Vec<String> 
 }
 
 /// Returns the names of the `unfair` steps that may change a component that has no states, or is in an initial state that is
-/// not final.
+/// not final. For the first, it does not matter which values they need.
 fn unfair_changes(protocol: &Protocol, watched: &Watched) -> Vec<String> {
     let declared = &protocol.architecture.types[watched.ty].states;
     let mut starts = vec![None];

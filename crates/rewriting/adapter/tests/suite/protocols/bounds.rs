@@ -2,7 +2,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
-use paramcheck_driver::{Request, check_with_defaults, replay_on};
+use paramcheck_driver::{Request, check_truth, replay_on};
 use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
     About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Status, Symbolic, Verdict,
@@ -27,7 +27,7 @@ fn select(model: &mut dyn Model, property: &str) -> PropertyId {
 fn decide(model: &mut dyn Model, property: &str) -> CheckResult {
     let id = select(model, property);
     let options = Options { max_states: Some(2_000), ..Options::default() };
-    check_with_defaults(model, &[id], &options, &Budget::unlimited()).unwrap().remove(0)
+    check_truth(model, &[id], &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
 /// Asserts the verdicts for the bounds 1, 2 and so on, and replays the counterexamples.
@@ -139,8 +139,7 @@ fn a_limited_search_claims_no_size_that_has_a_counterexample() {
         for max_states in (1..2_500).step_by(40) {
             let skip = Some("swarm,clauses,probe,ranking");
             let options = Options { max_states: Some(max_states), skip, ..Options::default() };
-            let result =
-                check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
+            let result = check_truth(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
             if let Some(explored) = result.details.iter().find(|detail| detail.key == "explored-up-to") {
                 claimed.push(explored.value.as_u64().unwrap());
             }
@@ -170,7 +169,7 @@ fn default_and_suggested_bounds_include_the_initial_values() {
         let id = select(&mut *model, "invariant it = x > 0 | #P < 99");
         let options =
             Options { max_states: Some(50), skip: Some("swarm,clauses,probe"), ..Options::default() };
-        let result = check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
+        let result = check_truth(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
         let suggested = |key, name: &str| {
             let detail = result.details.iter().find(|detail| detail.key == key).unwrap();
             detail.value[name].as_u64().unwrap() as usize

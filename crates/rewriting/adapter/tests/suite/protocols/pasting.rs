@@ -5,7 +5,7 @@ mod z3;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_driver::{Plan, check_all, check_with_defaults, select};
+use paramcheck_driver::{Plan, check_all, check_truth, select};
 use paramcheck_interface::{Bounds, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_test_support::{Context, random};
@@ -31,7 +31,7 @@ fn printed_declarations(text: &str, engines: &[&str], options: &Options<'_>, bud
     let mut printed = Printed::default();
     let Some(mut model) = try_load(&source(text)).model else { return printed };
     let properties = select(&mut *model, &[]).properties;
-    let plan = Plan { engines, ..Plan::default() };
+    let plan = Plan { engines, ..Plan::for_truth() };
     let results = check_all(&*model, &properties, &plan, options, budget).unwrap_or_default();
 
     for result in results.iter().flatten().filter(|result| result.verdict() == Verdict::Proved) {
@@ -87,7 +87,7 @@ fn paste(seed: u64, text: &str, printed: &[String]) -> usize {
         let invariants = positions.map(PropertyId::new).collect_vec();
         let options = Options { max_states: Some(2_000), ..Options::default() };
         let budget = Budget::unlimited().with_work(2_000);
-        for result in check_with_defaults(&*instances, &invariants, &options, &budget).unwrap_or_default() {
+        for result in check_truth(&*instances, &invariants, &options, &budget).unwrap_or_default() {
             assert_ne!(result.verdict(), Verdict::Violated, "`{}` is not an invariant", result.property.name);
             searched += 1;
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_driver::{CheckEvent, Plan, check_with_defaults};
+use paramcheck_driver::{CheckEvent, Plan, check_truth};
 use paramcheck_interface::{CheckResult, Options, Reason, Status, Verdict};
 use paramcheck_test_support::{corpus, scale};
 
@@ -67,7 +67,7 @@ fn a_large_symmetric_instance_is_reduced_by_default() {
         assert_eq!(method(&check(&mut *large, None).unwrap()[0]), "17 states up to symmetry");
         let options = Options { reduction: Some("none"), max_states: Some(11_000), ..Options::default() };
         let properties = paramcheck_driver::select(&mut *large, &[]).properties;
-        let unreduced = check_with_defaults(&*large, &properties, &options, &Budget::unlimited()).unwrap();
+        let unreduced = check_truth(&*large, &properties, &options, &Budget::unlimited()).unwrap();
         assert!(
             matches!(&unreduced[0].status, Status::Unknown { unknown } if unknown.reason == Reason::StateLimit)
         );
@@ -138,7 +138,7 @@ fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
     let properties = paramcheck_driver::select(&mut *model, &[]).properties;
     let options = Options { max_states: Some(2_000), skip: Some("equations"), ..Options::default() };
     let results =
-        paramcheck_driver::check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
+        paramcheck_driver::check_truth(&*model, &properties, &options, &Budget::unlimited()).unwrap();
     let easy = results.iter().find(|result| result.property.name == "easy").unwrap();
     assert_eq!(easy.verdict(), Verdict::Proved);
 
@@ -209,7 +209,7 @@ fn a_finite_family_is_searched_to_its_end_but_a_certificate_is_preferred() {
     let properties = paramcheck_driver::select(&mut *model, &[]).properties;
     for (skip, has_certificate) in [(None, true), (Some("clauses,sets"), false)] {
         let options = Options { skip, ..Options::default() };
-        let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited()).unwrap();
+        let results = check_truth(&*model, &properties, &options, &Budget::unlimited()).unwrap();
         let result = results.iter().find(|result| result.property.name == "few").unwrap();
         assert_eq!(result.verdict(), Verdict::Proved);
         assert_eq!(model.family().unwrap().certificate(result).is_some(), has_certificate);

@@ -3,4 +3,5 @@
 #![cfg(test)]
 
 mod certificate;
+mod generalization;
 mod repair;

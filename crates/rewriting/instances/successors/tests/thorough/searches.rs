@@ -3,8 +3,8 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::lower_ltl;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, numbered_atoms};
-use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_protocol::temporal::{Demand, numbered_atoms};
+use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_successors::runs::runs;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_syntax::parser::parse_property;
@@ -34,7 +34,9 @@ fn an_instance_of_a_rewriting_system_gets_every_search() {
     let (_, atoms) = numbered_atoms(&formula);
     let ground = ProtocolSystem::new(&instance, 1, budget).unwrap();
     let is_served = |strength| {
-        exercise(&runs(&instance, &ground, &atoms, &Assumption::PerComponent(strength), budget).unwrap())
+        exercise(
+            &runs(&instance, &ground, &atoms, &Fairness::default().throughout(strength), budget).unwrap(),
+        )
     };
     assert_eq!([Strength::Weak, Strength::Strong].map(is_served), [false, true]);
 }

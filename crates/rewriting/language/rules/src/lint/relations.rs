@@ -1,12 +1,13 @@
 //! Warns about the relations in error conditions that never hold, and the sets that are always empty.
 
+use paramcheck_base::index::IndexVec;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use crate::codes::warnings;
 use crate::component::PortId;
-use crate::error::structure::Relation;
+use crate::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula};
 use crate::rule::Interaction;
 use crate::rule::PredicateId;
 use crate::system::System;
@@ -30,6 +31,27 @@ pub(crate) fn empty(system: &System, mentions: &[(Mention, Span)]) -> Vec<Diagno
         report.push(Diagnostic::new(&warnings::EMPTY_RELATION, message, span, label).help(help));
     }
     report
+}
+
+/// Whether a formula is false in all states of all instances, because a relation in it never holds or a set is empty.
+pub fn is_never_true(system: &System, formula: &StructuralFormula) -> bool {
+    let is_empty = |mention| explain_empty(system, mention).is_some();
+
+    // Operands come before the formulas that contain them.
+    let mut is_false = IndexVec::new();
+    for subformula in &formula.subformulas {
+        is_false.push(match subformula {
+            Subformula::Literal(Atom::Related(_, relation, _), true) => {
+                is_empty(Mention::Relation(*relation))
+            }
+            Subformula::Literal(Atom::In(_, Set::CreatedBy(id)), true) => is_empty(Mention::CreatedBy(*id)),
+            Subformula::Literal(..) => false,
+            Subformula::And(parts) => parts.iter().any(|part| is_false[*part]),
+            Subformula::Or(parts) => !parts.is_empty() && parts.iter().all(|part| is_false[*part]),
+            Subformula::Quantified(_, _, body) => is_false[*body],
+        });
+    }
+    is_false[formula.whole]
 }
 
 /// Returns a message and a help text if the relation never holds or the set is always empty.

@@ -9,7 +9,8 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Reads, VariableId};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, Obligation, numbered_atoms};
+use paramcheck_rewriting_protocol::temporal::{Demand, Obligation, numbered_atoms};
+use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 
 use super::trail::{Move, Trail};
@@ -46,7 +47,7 @@ pub(crate) enum Detector<'a> {
         triggers: IndexVec<VariableId, bool>,
     },
     Stuck(StuckTest),
-    Temporal(Vec<Obligation>, Assumption),
+    Temporal(Vec<Obligation>, Fairness),
 }
 
 impl<'a> Detector<'a> {
@@ -65,7 +66,7 @@ impl<'a> Detector<'a> {
                 Detector::Stuck(StuckTest::new(instance, local))
             }
             Goal::Temporal(temporal) => {
-                Detector::Temporal(obligations(instance, temporal).ok()?.ok()?, subject.assumption(temporal))
+                Detector::Temporal(obligations(instance, temporal).ok()?.ok()?, subject.assumption())
             }
         })
     }
@@ -203,7 +204,7 @@ fn find_stuck(
 /// Returns the witness of one of the `obligations` that `trail` violates.
 fn refute(
     obligations: &[Obligation],
-    assumption: &Assumption,
+    assumption: &Fairness,
     walker: &mut Walker<'_>,
     trail: &Trail,
     suspect: Option<ComponentId>,

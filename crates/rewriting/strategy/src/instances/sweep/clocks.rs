@@ -86,7 +86,7 @@ impl<'a> ClockSearch<'a> {
         };
         system.abstraction = self.abstraction.clone();
 
-        let assumption = self.subject.assumption(self.temporal);
+        let assumption = self.subject.assumption();
         match check(&instance, &system, &obligations, &assumption, limits).status {
             Ok(Status::Violated(found)) => self.fitted(tree, &instance, &found, limits),
             Ok(Status::Proved(())) => Ok(Ok(Status::Proved(()))),
@@ -104,7 +104,7 @@ impl<'a> ClockSearch<'a> {
         limits: &Limits<'_>,
     ) -> Result<Found<Violated>, Invalid> {
         let budget = &limits.budget.for_evidence();
-        let assumption = self.subject.assumption(self.temporal);
+        let assumption = self.subject.assumption();
         let candidates = [self.with_shorter_prefix(&Interpreter::new(large, budget), found), found.clone()];
         for candidate in candidates {
             // The steps that are enabled on the cycle must fit too.

@@ -11,7 +11,8 @@ use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::{NONE, Protocol, VariableId};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Known, Step};
-use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
+use paramcheck_rewriting_protocol::temporal::Obligation;
+use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 
@@ -100,7 +101,7 @@ impl<'a> Frozen<'a> {
     fn counterexample(
         &self,
         net: &Net,
-        assumption: &Assumption,
+        assumption: &Fairness,
         limits: &Limits<'_>,
     ) -> Result<Found<Violated>, Invalid> {
         let system = self.whole.subject.architecture();
@@ -128,7 +129,7 @@ impl<'a> Frozen<'a> {
     fn search(
         &self,
         net: &Net,
-        assumption: &Assumption,
+        assumption: &Fairness,
         limits: &Limits<'_>,
     ) -> Result<Found<Violated>, Invalid> {
         let unknown = |why| Ok(Ok(Status::Unknown(why)));
@@ -172,7 +173,7 @@ pub(super) fn extended(
     unobserved: &[VariableId],
     found: &Refutation,
     obligations: &[Obligation],
-    assumption: &Assumption,
+    assumption: &Fairness,
 ) -> Result<Option<Refutation>, Stop> {
     let frozen = &found.lasso.run;
     let mut run = Counterexample { initial: frozen.initial.clone(), steps: Vec::new() };

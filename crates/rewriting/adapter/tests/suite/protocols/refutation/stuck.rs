@@ -16,7 +16,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, SlotId, State, reference
 use paramcheck_rewriting_protocol::local_deadlock::{self, LocalDeadlock};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Continuation};
+use paramcheck_rewriting_protocol::temporal::{Continuation, is_unfair};
 use paramcheck_rewriting_strategy::methods::recurrent_sets::prover::{Approach, prove_claim};
 use paramcheck_rewriting_test_support::nets;
 use paramcheck_rewriting_test_support::random::bystanders;
@@ -67,12 +67,12 @@ impl Graph {
         let initial = states.len();
 
         let mut positions: HashMap<State, usize> = states.iter().cloned().zip(0..).collect();
-        let declared = Assumption::PerAction(interpreter.instance.protocol.fairness.clone());
+        let declared = interpreter.instance.protocol.fairness.clone();
         let mut successors = Vec::new();
         while let Some(state) = states.get(successors.len()) {
             let mut targets = Vec::new();
             for step in interpreter.steps(state, &interpreter.known(state)).unwrap() {
-                let is_unfair = declared.is_unfair(interpreter.instance, &step.label(interpreter.instance));
+                let is_unfair = is_unfair(&declared, interpreter.instance, &step.label(interpreter.instance));
                 let target = step.target.expect("the models have no runtime errors");
                 let position = *positions.entry(target.clone()).or_insert(states.len());
                 if position == states.len() {

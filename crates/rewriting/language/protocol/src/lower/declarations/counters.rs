@@ -15,7 +15,7 @@ use crate::lower::values::numbers::start_with;
 use crate::model::counters::{InitialCount, OUT_OF_RANGE};
 use crate::model::notation::DataType;
 use crate::model::{
-    Expr, ExprKind, ExprOrigin, Initial, MAX_COUNT, Place, Protocol, Statement, Type, VariableId,
+    Expr, ExprKind, ExprOrigin, Initial, MAX_COUNT, Place, Protocol, Statement, Type, UNBOUNDED, VariableId,
 };
 
 /// Returns `C` if the variables have the type `0..#C`.
@@ -101,4 +101,22 @@ pub(crate) fn range_check(protocol: &Protocol, place: &Place, value: &Expr) -> O
     let is_above = Expr::compare(value.clone(), Comparison::Greater, size, span);
     let fail = vec![Statement::Fail(span, OUT_OF_RANGE)];
     Some(Statement::If(Expr::any(vec![is_below, is_above], span), fail, Vec::new()))
+}
+
+/// Gives an unbounded type to a number that grows with the size of the instance, so that no range can store it without a
+/// test. The type of a count ends at [`MAX_COUNT`], but a verdict for all sizes must not.
+pub(crate) fn of_any_size(protocol: &Protocol, mut number: Expr) -> Expr {
+    let is_count = |part: &Expr| match &part.kind {
+        ExprKind::Size(_) | ExprKind::Sum(..) => true,
+        ExprKind::Read(place) => protocol.counters.bounds.contains_key(&place.variable),
+        _ => false,
+    };
+    let widened = |end: i64| if end.abs() >= MAX_COUNT / 2 { end.signum() * UNBOUNDED } else { end };
+
+    if let Some([low, high]) = number.ty.ends()
+        && number.contains(&is_count)
+    {
+        number.ty = Type::range(low.min(widened(low)), high.max(widened(high)));
+    }
+    number
 }

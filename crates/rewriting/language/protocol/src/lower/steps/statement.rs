@@ -251,6 +251,12 @@ impl<'a> Scope<'a> {
         let value = self.converted(value, &self.protocol.variables[place.variable].ty);
         self.check_storable(&value, &self.protocol.variables[place.variable].ty)?;
         let range_check = counters::range_check(self.protocol, &place, &value);
+        let fits_by_type = self.protocol.variables[place.variable].ty.includes(&value.ty);
+        let value = if fits_by_type && range_check.is_none() {
+            counters::of_any_size(self.protocol, value)
+        } else {
+            value
+        };
         let mut statements = vec![Statement::Assign { place, value: Some(value) }];
         statements.extend(range_check);
         Ok(statements)

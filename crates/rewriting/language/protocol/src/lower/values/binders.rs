@@ -14,7 +14,7 @@ use super::value::Value;
 use crate::lower::declarations::assumptions::always_occurs;
 use crate::lower::declarations::types::{check_finite, resolve, unbounded_range};
 use crate::lower::encoding::beyond::may_fault;
-use crate::model::notation::DataType;
+use crate::model::notation::{DataType, field_named};
 use crate::model::variants::VariantType;
 use crate::model::{Expr, ExprKind, FLAG, Local, Quantifier, Type, build};
 use crate::{codes, lint};
@@ -140,6 +140,7 @@ impl Scope<'_> {
         }
         if binder.is_other {
             self.check_other(binder, &ty)?;
+            self.check_other_numbers(binder, &ty)?;
             self.warn(lint::binders::other(binder, &self.skipped(&ty)));
         }
 
@@ -277,6 +278,47 @@ impl Scope<'_> {
             tests.join(" & ")
         );
         Err(Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, binder.domain.span(), "").help(help))
+    }
+
+    /// Rejects `other` if it would pass over an outer name only because that has another type of numbers. The type of a
+    /// literal such as `{0, N}` follows from its members, so the meaning would change with the value of `N`, or when a proof
+    /// replaces `N` by a parameter.
+    fn check_other_numbers(&self, binder: &Binder, ty: &DataType) -> Lowering<()> {
+        for outer in self.outer_names() {
+            let declared = outer.declared.content();
+            if is_alike(declared, ty) || !self.differs_at_most_in_numbers(declared, ty) {
+                continue;
+            }
+
+            let outer = &outer.name.text;
+            let message =
+                format!("it is unclear whether `other` skips `{outer}`, which has another type of numbers");
+            let help = format!("remove `other`; then test `{} != {outer}` to skip it", binder.names[0].text);
+            return Err(
+                Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, binder.domain.span(), "").help(help)
+            );
+        }
+        Ok(())
+    }
+
+    /// Whether two types would be equal if all types of numbers were one.
+    fn differs_at_most_in_numbers(&self, left: &DataType, right: &DataType) -> bool {
+        let is_number = |ty: &Type| ty.ends().is_some() || self.protocol.is_unbounded_number(ty);
+
+        // An optional range has a flag, but an optional `nat` has none.
+        match (left.content(), right.content()) {
+            (DataType::Scalar(left), DataType::Scalar(right)) => {
+                left == right || is_number(left) && is_number(right)
+            }
+            (DataType::Record(left), DataType::Record(right)) => {
+                let has_namesake = |(name, field): &(String, DataType)| {
+                    field_named(right, name)
+                        .is_some_and(|other| self.differs_at_most_in_numbers(field, other))
+                };
+                left.len() == right.len() && left.iter().all(has_namesake)
+            }
+            (left, right) => left == right,
+        }
     }
 
     fn differs(&mut self, inner: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
