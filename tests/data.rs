@@ -22,6 +22,7 @@ fn main() -> ExitCode {
         #[cfg(unix)]
         ("transcripts", data::transcripts::tests()),
         ("certificates", data::certificates::tests()),
+        ("repair", data::repair::tests()),
         ("stored", data::stored::tests()),
         ("children", data::children::tests()),
         ("commands", data::commands::tests()),
@@ -49,6 +50,7 @@ mod data {
     pub(crate) mod needed;
     pub(crate) mod outputs;
     pub(crate) mod programs;
+    pub(crate) mod repair;
     pub(crate) mod stored;
     #[cfg(unix)]
     pub(crate) mod transcripts;

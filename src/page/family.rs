@@ -118,7 +118,9 @@ pub fn certify(
     budget: &Budget,
 ) -> Result<Certification, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
-    match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
+    let certificate = SourceFile::new("certificate", &request.certificate);
+    match paramcheck_driver::certify(subject.family()?, &certificate, budget).map(|checked| checked.certified)
+    {
         Ok(Certified::Accepted(result)) => Ok(Certification { accepted: true, text: text::claim(&result) }),
         Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
         Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),

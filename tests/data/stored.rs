@@ -30,13 +30,13 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the folder of each version.
-fn versions() -> Vec<PathBuf> {
+pub(super) fn versions() -> Vec<PathBuf> {
     let mut folders = entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored"));
     folders.retain(|path| path.is_dir());
     folders
 }
 
-fn commands(folder: &Path) -> Vec<String> {
+pub(super) fn commands(folder: &Path) -> Vec<String> {
     fs::read_to_string(folder.join("commands.txt")).unwrap().lines().map(str::to_owned).collect()
 }
 

@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueHint};
-use paramcheck_driver::{self as driver, text};
+use paramcheck_driver::{self as driver, Certification, text};
+use paramcheck_files::Mode;
 use paramcheck_interface::{Certified, Failure};
 
 use crate::cli::command::{Command, Run};
@@ -21,6 +22,9 @@ pub(super) const COMMAND: Command =
 #[command(override_usage = "paramcheck certify [OPTIONS] MODEL [k=v]... CERTIFICATE")]
 #[command(after_help = "Exit codes: 0 if the certificate is accepted, 1 if it is rejected.
 
+If the model or paramcheck has changed since the proof, the certificate is first repaired: it keeps its
+invariants, and gets new proofs that they are inductive.
+
 Example:
   paramcheck ring.rs --error deadlock --certificate proof.json
   paramcheck certify ring.rs proof.json")]
@@ -28,6 +32,9 @@ struct Arguments {
     /// The model and its parameters, followed by a file written by --certificate; `-` is standard input
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     words: Vec<PathBuf>,
+    /// Rewrite the certificate if it is accepted only after a repair
+    #[arg(long)]
+    update: bool,
     #[command(flatten)]
     settings: SettingOptions,
     #[command(flatten)]
@@ -49,6 +56,9 @@ impl Run for Arguments {
             return Err(Error::usage("name the model, followed by the certificate"));
         };
         files::reject_stdin_twice([model.as_path(), evidence])?;
+        if self.update && (files::is_stdin(evidence) || files::is_stream(evidence)) {
+            return Err(Error::usage("`--update` needs the certificate in a regular file"));
+        }
 
         let input = self.settings.single(&[vec![model.clone()], assignments].concat(), session)?;
         let mut subject = Subject::load(session, &input)?;
@@ -56,12 +66,13 @@ impl Run for Arguments {
         let family = subject.family("`certify`")?;
 
         let certificate = files::read(evidence, files::CERTIFICATE_BYTES)?;
-        let certified = match family.certify(&certificate, &supervisor::budget()) {
-            Err(Failure::Input(diagnostic)) => {
-                return Err(Box::new(Rejected { diagnostic, source: Some(certificate) }).into());
-            }
-            other => other?,
-        };
+        let Certification { certified, repaired } =
+            match driver::certify(family, &certificate, &supervisor::budget()) {
+                Err(Failure::Input(diagnostic)) => {
+                    return Err(Box::new(Rejected { diagnostic, source: Some(certificate) }).into());
+                }
+                other => other?,
+            };
 
         let judgment =
             |outcome, text| Judgment { evidence: certificate.name.clone(), outcome, text, steps: None };
@@ -91,6 +102,18 @@ impl Run for Arguments {
             claim += &format!(" ({} = {})", property.name, property.formula);
         }
         session.add_result(Checked { result, explanation: None })?;
-        session.judge(judgment(Acceptance::Accepted, claim))
+        session.judge(judgment(Acceptance::Accepted, claim))?;
+
+        match repaired {
+            Some(text) if self.update => {
+                files::save(evidence, Mode::RewriteInput, "the certificate to ", &text)?;
+                session.note("note: the certificate needed a repair, and has been rewritten");
+            }
+            Some(_) => {
+                session.note("note: the certificate needed a repair, which `--update` writes to the file")
+            }
+            None => {}
+        }
+        Ok(())
     }
 }

@@ -8,6 +8,7 @@
 //!
 //! This crate depends on no particular language and performs no I/O.
 
+mod certify;
 mod check;
 pub mod codes;
 mod confirm;
@@ -22,6 +23,7 @@ mod select;
 pub mod text;
 mod walk;
 
+pub use certify::{Certification, certify};
 pub use check::{
     ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, check_one, check_truth, check_with_defaults,
     has_no_initial_step, share,

@@ -38,6 +38,9 @@ pub trait Family {
     /// Checks a certificate against this model. The certificate names the property that it proves.
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure>;
 
+    /// Recomputes the refutations of a certificate that [`Family::certify`] rejects. The result is not trusted.
+    fn repair(&self, certificate: &SourceFile, budget: &Budget) -> Result<Repair, Failure>;
+
     /// Adds advice to an unknown result.
     fn advise(&self, result: &mut CheckResult, options: &Options<'_>);
 
@@ -144,6 +147,15 @@ pub enum Certified {
     Accepted(Box<CheckResult>),
     /// The certificate is invalid, for this reason.
     Rejected(String),
+}
+
+/// The result of [`Family::repair`].
+#[derive(Clone, Debug)]
+pub enum Repair {
+    /// The text of a new certificate, which may still be invalid.
+    Done(String),
+    /// No refutations can make the certificate valid, or none were found, for this reason.
+    Failed(String),
 }
 
 /// The explanation of a result in terms of the model.

@@ -22,7 +22,7 @@ mod trace;
 pub use failure::{Bug, Failure};
 pub use family::{
     Bounds, Certified, Comparison, Crosscheck, Emulated, Explanation, Family, Instances, Invariant,
-    InvariantMember, ListedInstance, ProverVerdict, Selection, SizeCount, Validation,
+    InvariantMember, ListedInstance, ProverVerdict, Repair, Selection, SizeCount, Validation,
 };
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
 pub use model::{

@@ -27,7 +27,7 @@ pub enum Mode {
     /// Replaces the file, following symbolic links, unless it is read-only. Pipes, devices and the standard streams
     /// are written directly. Use this mode for a path that the user specified.
     Replace,
-    /// Like `Replace`, but the file may be an input. Used only by `fmt --write` and `test --update`.
+    /// Like `Replace`, but the file may be an input. Used by `fmt --write` and by `--update`.
     RewriteInput,
     /// Replaces the file. A symbolic link is replaced rather than followed, because it could lead anywhere.
     /// Use this mode for a name that the program chose.

@@ -11,7 +11,7 @@ use paramcheck_checker::verifiers::engine_names;
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
     About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Failure, Family,
-    Instances, Kind, Model, Options, Property, Selection, StateSpace, Summary, WithSimulator,
+    Instances, Kind, Model, Options, Property, Repair, Selection, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::statistics::Statistics;
@@ -198,6 +198,10 @@ impl Family for RewritingModel {
 
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
         certificate::certify(self, certificate, budget)
+    }
+
+    fn repair(&self, certificate: &SourceFile, budget: &Budget) -> Result<Repair, Failure> {
+        certificate::repair(self, certificate, budget)
     }
 
     fn advise(&self, result: &mut CheckResult, options: &Options<'_>) {

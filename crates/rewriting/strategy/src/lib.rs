@@ -8,6 +8,7 @@
 //! | layer, from the top | modules |
 //! | --- | --- |
 //! | the loop | [`schedule`], and [`remarks`] for facts that change no verdict |
+//! | stored proofs | [`repair`], which recomputes their refutations |
 //! | the methods | [`methods`]: one module each, with its prover and the check of its evidence |
 //! | the forms of a model that they share | [`views`] |
 //! | their progress on a property | [`task`] |
@@ -21,6 +22,7 @@ pub mod instances;
 pub mod methods;
 mod recheck;
 pub mod remarks;
+pub mod repair;
 pub mod schedule;
 pub mod subject;
 pub mod task;

@@ -23,8 +23,8 @@ use paramcheck_checker::concrete::relevant_scope;
 use paramcheck_driver::Declaration;
 use paramcheck_interface::{
     About, Bug, Certified, CheckResult, Checker, Choice, Crosscheck, Defined, Explanation, Extent, Failure,
-    Family, Instances, Kind, Language, Model, Options, Property, PropertyId, Scope, Selection, Settings,
-    StateSpace, Status, Summary, WithSimulator,
+    Family, Instances, Kind, Language, Model, Options, Property, PropertyId, Repair, Scope, Selection,
+    Settings, StateSpace, Status, Summary, WithSimulator,
 };
 use paramcheck_text::counts::plural;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
@@ -365,6 +365,10 @@ impl Family for Agents {
     }
 
     /// The results already have their advice.
+    fn repair(&self, certificate: &SourceFile, budget: &Budget) -> Result<Repair, Failure> {
+        certificate::repair(self, certificate, &detached(budget))
+    }
+
     fn advise(&self, _: &mut CheckResult, _: &Options<'_>) {}
 
     fn explain(

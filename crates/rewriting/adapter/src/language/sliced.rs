@@ -12,8 +12,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{
     About, Bug, Certified, CheckResult, Checker, Crosscheck, Decided, Defined, Explanation, Failure, Family,
-    Instances, Kind, Model, Options, Property, PropertyId, Reason, Selection, StateSpace, Summary, Unknown,
-    Validation, Verdict, WithSimulator,
+    Instances, Kind, Model, Options, Property, PropertyId, Reason, Repair, Selection, StateSpace, Summary,
+    Unknown, Validation, Verdict, WithSimulator,
 };
 use paramcheck_rewriting_certificate::claimed_property;
 use paramcheck_rewriting_protocol::lower::slice::{Omitted, Slice};
@@ -82,6 +82,11 @@ impl Sliced {
     /// Returns the whole model, with the selected instances.
     fn selected_whole(&self) -> Result<&RewritingModel, Failure> {
         self.not_selected.clone().map_or(Ok(&self.whole), Err)
+    }
+
+    /// Returns the model that a certificate is about.
+    fn subject_of(&self, certificate: &SourceFile) -> &RewritingModel {
+        claimed_property(&certificate.text).map_or(&self.whole, |name| self.owner(&name))
     }
 
     /// Returns the model that decides the property with this name.
@@ -230,8 +235,11 @@ impl Family for Sliced {
     }
 
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
-        let model = claimed_property(&certificate.text).map_or(&self.whole, |name| self.owner(&name));
-        model.certify(certificate, budget)
+        self.subject_of(certificate).certify(certificate, budget)
+    }
+
+    fn repair(&self, certificate: &SourceFile, budget: &Budget) -> Result<Repair, Failure> {
+        self.subject_of(certificate).repair(certificate, budget)
     }
 
     fn advise(&self, result: &mut CheckResult, options: &Options<'_>) {

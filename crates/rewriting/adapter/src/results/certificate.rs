@@ -1,11 +1,11 @@
-//! Writes the certificate of a result, and checks a certificate against a model.
+//! Writes the certificate of a result, and checks or repairs a certificate for a model.
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_interface::{Certified, CheckResult, Failure, Kind, Property};
+use paramcheck_interface::{Certified, CheckResult, Failure, Kind, Property, Repair};
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Document, FORMAT, VERSION};
-use paramcheck_rewriting_certificate::{NoClaim, Subject};
+use paramcheck_rewriting_certificate::{NoClaim, Subject, read_document};
 use paramcheck_rewriting_strategy::fairness::strength;
 use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
@@ -32,7 +32,11 @@ pub(crate) fn write(model: &RewritingModel, result: &CheckResult) -> Option<Stri
         fault,
         proof,
     };
-    Some(serde_json::to_string_pretty(&document).ok()? + "\n")
+    Some(text(&document))
+}
+
+fn text(document: &Document) -> String {
+    serde_json::to_string_pretty(document).expect("a document has only strings as keys") + "\n"
 }
 
 /// Returns the error condition of a property, in the model's language.
@@ -50,18 +54,11 @@ pub(crate) fn certify(
     file: &SourceFile,
     budget: &Budget,
 ) -> Result<Certified, Failure> {
-    let names = model.properties.iter().map(|property| property.name.as_str());
-    let subject = Subject {
-        protocol: &model.protocol,
-        properties: &names.zip_eq(&model.goals).collect_vec(),
-        fairness: model.core.settings.fairness.map(strength),
-        source: model.text(),
-    };
-    let claim = match paramcheck_rewriting_certificate::certify(subject, &file.text, budget) {
+    let checked =
+        with_subject(model, |subject| paramcheck_rewriting_certificate::certify(subject, &file.text, budget));
+    let claim = match checked {
         Ok(claim) => claim,
-        Err(NoClaim::Unreadable(error)) => return Err(unreadable(file, &error)),
-        Err(NoClaim::Rejected(Rejection::Stopped(stop))) if stop != Stop::Work => return Err(stop.into()),
-        Err(NoClaim::Rejected(rejection)) => return Ok(Certified::Rejected(rejection.to_string())),
+        Err(no_claim) => return Ok(Certified::Rejected(reason(file, no_claim)?)),
     };
 
     let method = proofs::certified(&claim.proof);
@@ -76,6 +73,39 @@ pub(crate) fn certify(
         has_all_runs: true,
     };
     Ok(Certified::Accepted(Box::new(conclude(model, Provisional::new(result, support), None)?)))
+}
+
+/// Recomputes the refutations of a certificate. Only [`certify`] can say that the result proves anything.
+pub(crate) fn repair(model: &RewritingModel, file: &SourceFile, budget: &Budget) -> Result<Repair, Failure> {
+    let repaired = with_subject(model, |subject| {
+        let mut document = read_document(&file.text)?;
+        paramcheck_rewriting_strategy::repair::repair(subject, &mut document, budget)?;
+        Ok(document)
+    });
+    match repaired {
+        Ok(document) => Ok(Repair::Done(text(&document))),
+        Err(no_claim) => Ok(Repair::Failed(reason(file, no_claim)?)),
+    }
+}
+
+/// Runs `work` on the model as the checker sees it.
+fn with_subject<T>(model: &RewritingModel, work: impl FnOnce(Subject<'_>) -> T) -> T {
+    let names = model.properties.iter().map(|property| property.name.as_str());
+    work(Subject {
+        protocol: &model.protocol,
+        properties: &names.zip_eq(&model.goals).collect_vec(),
+        fairness: model.core.settings.fairness.map(strength),
+        source: model.text(),
+    })
+}
+
+/// Returns the reason for a rejection. A file that is no certificate, and a limit of the user, are failures instead.
+fn reason(file: &SourceFile, no_claim: NoClaim) -> Result<String, Failure> {
+    match no_claim {
+        NoClaim::Unreadable(error) => Err(unreadable(file, &error)),
+        NoClaim::Rejected(Rejection::Stopped(stop)) if stop != Stop::Work => Err(stop.into()),
+        NoClaim::Rejected(rejection) => Ok(rejection.to_string()),
+    }
 }
 
 fn unreadable(file: &SourceFile, error: &serde_json::Error) -> Failure {

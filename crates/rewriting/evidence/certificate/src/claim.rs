@@ -18,12 +18,14 @@ use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::expansion::TrivialExpansion;
 use paramcheck_rewriting_translation::expansion::{Expansion, LiveExpansion, NoExpansion, Variables};
 use paramcheck_rewriting_translation::monitor::Monitor;
-use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::printable::blank_json;
 use serde::Deserialize;
 
-use crate::check::{self, Rejection, clauses, live, ranking};
+use crate::check::ranking::Obligations;
+use crate::check::{self, Rejection, live, ranking};
+use crate::clause_proofs::ClauseProofs;
 use crate::data::document::{AnyProof, Document, Extension, FORMAT, ProvedLemma, Side, VERSION};
+use crate::data::ranking::{Ranking, RankingCertificate};
 use crate::generalization::Source;
 use crate::premise::{Start, every_instance_starts};
 
@@ -79,11 +81,11 @@ pub fn claimed_property(text: &str) -> Option<String> {
     Some(document.property)
 }
 
-/// Checks the certificate whose JSON is `text`.
+/// Reads a certificate from its JSON, without checking its proofs.
 ///
 /// # Errors
-/// See [`NoClaim`]. [`Rejection::Stopped`] implies nothing about the certificate.
-pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Claim, NoClaim> {
+/// The text is not a certificate, or has another version.
+pub fn read_document(text: &str) -> Result<Document, NoClaim> {
     // Messages quote strings from the file, so these must not contain control characters.
     let text = blank_json(text);
 
@@ -93,31 +95,38 @@ pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Clai
         ("format", header.format, FORMAT.to_owned()),
         ("version", header.version.to_string(), VERSION.to_string()),
     ])?;
-    let document: Document = serde_json::from_str(&text)?;
+    Ok(serde_json::from_str(&text)?)
+}
 
-    // The certificate selects a property, but has no influence on its meaning.
-    let position = subject.properties.iter().position(|(name, _)| *name == document.property);
-    let property = position.ok_or(Rejection::UndefinedProperty(document.property))?;
-    let (name, goal) = subject.properties[property];
+/// Checks the certificate whose JSON is `text`.
+///
+/// # Errors
+/// See [`NoClaim`]. [`Rejection::Stopped`] implies nothing about the certificate.
+pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Claim, NoClaim> {
+    let document = read_document(text)?;
+    let property = subject.position(&document.property)?;
 
-    // A step with a runtime error does not fire, and an instance without an initial state has no run. Either would
-    // make a proof vacuous.
+    // An instance without an initial state has no run, which would make a proof vacuous.
     let start = Start::read(subject.protocol, document.initial.as_ref(), budget)?;
-    let fault = Goal::Safety(Violation::Fault);
-    subject.check(FAULT, &fault, &document.fault, budget).map_err(|reason| match reason {
-        Rejection::Stopped(_) => reason,
-        _ => Rejection::Safety { field: FAULT, reason: Box::new(reason) },
-    })?;
-
-    match (goal, &document.proof) {
-        (_, Some(proof)) => subject.check(name, goal, proof, budget)?,
-        // Its proof is `document.fault`, which has just been checked.
-        (Goal::Safety(Violation::Fault), None) => {}
-        (_, None) => return Err(inapplicable("it has no `proof`").into()),
-    }
+    let checker = Checker { subject, check_clauses: &|proofs| proofs.check(budget) };
+    checker.check_document(&document, budget)?;
 
     let proof = document.proof.unwrap_or(document.fault);
     Ok(Claim { property, proof, start, may_exclude_instances: !every_instance_starts(subject.protocol) })
+}
+
+/// Calls `visit` for the proofs by clauses in `document`, each with the problem that it must solve. It yields no
+/// [`Claim`], since `visit` is not trusted.
+///
+/// # Errors
+/// The error of `visit`, or the rejection of another part of the proofs.
+pub fn visit_clause_proofs(
+    subject: Subject<'_>,
+    document: &Document,
+    visit: &dyn Fn(ClauseProofs<'_>) -> Result<(), Rejection>,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    Checker { subject, check_clauses: visit }.check_document(document, budget)
 }
 
 impl Subject<'_> {
@@ -157,14 +166,64 @@ impl Subject<'_> {
         Ok(monitors)
     }
 
+    fn position(&self, name: &str) -> Result<usize, Rejection> {
+        let position = self.properties.iter().position(|(known, _)| *known == name);
+        position.ok_or_else(|| Rejection::UndefinedProperty(name.to_owned()))
+    }
+
     fn goal(&self, name: &str) -> Result<&Goal, Rejection> {
-        let found = self.properties.iter().find(|(known, _)| *known == name);
-        found.map(|(_, goal)| *goal).ok_or_else(|| Rejection::UndefinedProperty(name.to_owned()))
+        Ok(self.properties[self.position(name)?].1)
     }
 
     fn temporal(&self, name: &str) -> Result<&Temporal, Rejection> {
         let Goal::Temporal(temporal) = self.goal(name)? else { return Err(wrong_kind(name)) };
         Ok(temporal)
+    }
+}
+
+/// The check of the proofs of one certificate. It follows their structure, and derives the problem of each part.
+#[derive(Clone, Copy)]
+struct Checker<'a> {
+    subject: Subject<'a>,
+    check_clauses: &'a dyn Fn(ClauseProofs<'_>) -> Result<(), Rejection>,
+}
+
+impl<'a> Checker<'a> {
+    /// Returns the checker for a variant of the protocol.
+    fn about(self, protocol: &'a Protocol) -> Self {
+        Checker { subject: Subject { protocol, ..self.subject }, ..self }
+    }
+
+    fn check_document(&self, document: &Document, budget: &Budget) -> Result<(), Rejection> {
+        // The certificate selects a property, but has no influence on its meaning.
+        let name = &document.property;
+        let goal = self.subject.goal(name)?;
+
+        // A step with a runtime error does not fire, which would make a proof vacuous.
+        let fault = Goal::Safety(Violation::Fault);
+        self.check(FAULT, &fault, &document.fault, budget).map_err(|reason| match reason {
+            Rejection::Stopped(_) => reason,
+            _ => Rejection::Safety { field: FAULT, reason: Box::new(reason) },
+        })?;
+
+        match (goal, &document.proof) {
+            (_, Some(proof)) => self.check(name, goal, proof, budget),
+            // Its proof is `document.fault`, which has just been checked.
+            (Goal::Safety(Violation::Fault), None) => Ok(()),
+            (_, None) => Err(inapplicable("it has no `proof`")),
+        }
+    }
+
+    fn check_rankings(
+        &self,
+        monitors: &[Monitor],
+        certificate: &RankingCertificate,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        let check_proofs = |obligations: &Obligations, ranking: &Ranking| {
+            (self.check_clauses)(ClauseProofs::Ranking { obligations, ranking })
+        };
+        ranking::check_arguments(monitors, &self.subject.granted(), certificate, &check_proofs, budget)
     }
 
     /// Checks a proof that is not part of another one. Only here does the source describe the protocol.
@@ -176,17 +235,22 @@ impl Subject<'_> {
             };
         };
 
-        let source = self.source.ok_or_else(|| inapplicable("this model cannot be generalized"))?;
+        let source = self.subject.source.ok_or_else(|| inapplicable("this model cannot be generalized"))?;
         let generalized = generalization.apply(source).map_err(inapplicable)?;
 
         let properties: Vec<_> =
             generalized.definitions.iter().map(|it| (it.name.as_str(), &it.goal)).collect();
-        let subject =
-            Subject { protocol: &generalized.protocol, properties: &properties, source: None, ..*self };
+        let subject = Subject {
+            protocol: &generalized.protocol,
+            properties: &properties,
+            source: None,
+            ..self.subject
+        };
+        let checker = Checker { subject, ..*self };
         // `document.fault` is about the original model, but a runtime error in this one would make `proof` vacuous too.
-        subject.check_safety(FAULT, &Violation::Fault, fault, budget)?;
+        checker.check_safety(FAULT, &Violation::Fault, fault, budget)?;
         let obligation = generalization.obligation(name);
-        subject.check(obligation, subject.goal(obligation)?, proof, budget)
+        checker.check(obligation, subject.goal(obligation)?, proof, budget)
     }
 
     /// Checks the proof of a safety property, against the translation that its kind is about.
@@ -197,7 +261,7 @@ impl Subject<'_> {
         proof: &AnyProof,
         budget: &Budget,
     ) -> Result<(), Rejection> {
-        let protocol = self.protocol;
+        let protocol = self.subject.protocol;
         match proof {
             AnyProof::Types => match violation {
                 Violation::Fault if protocol.can_fault() => {
@@ -224,11 +288,12 @@ impl Subject<'_> {
                 check::check(&expansion, &expansion.errors.as_slice()[0], sets, budget)
             }
 
-            AnyProof::Clauses(clauses) => {
-                let mut translation = Translation::new(protocol, budget).map_err(no_theory)?;
-                let goal = translation.goal(violation.goal()).map_err(no_theory)?;
-                clauses::check(&translation.theory, name, &goal, clauses, budget)
-            }
+            AnyProof::Clauses(certificate) => (self.check_clauses)(ClauseProofs::Safety {
+                protocol,
+                name,
+                goal: violation.goal(),
+                certificate,
+            }),
 
             AnyProof::Assuming { lemmas, proof } => {
                 let mut remaining = violation.clone();
@@ -244,19 +309,19 @@ impl Subject<'_> {
                     return Err(wrong_kind(name));
                 }
                 let extended = with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
-                Subject { protocol: &extended, ..*self }.check_safety(name, violation, proof, budget)
+                self.about(&extended).check_safety(name, violation, proof, budget)
             }
 
             AnyProof::Counters { equations, obligations, proof } => {
                 let reduction = self.check_reduction(equations, obligations, budget)?;
                 let violation = reduction.violation(violation).map_err(inapplicable)?;
-                Subject { protocol: &reduction.protocol, ..*self }
-                    .check_safety(name, &violation, proof, budget)
+                self.about(&reduction.protocol).check_safety(name, &violation, proof, budget)
             }
 
             // A relaxation only adds instances and initial states, so the proof covers all runs of the model.
-            AnyProof::Relaxed { without, proof } => Subject { protocol: &without.apply(protocol), ..*self }
-                .check_safety(name, violation, proof, budget),
+            AnyProof::Relaxed { without, proof } => {
+                self.about(&without.apply(protocol)).check_safety(name, violation, proof, budget)
+            }
             AnyProof::Generalized { .. } => Err(nested_generalization()),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) | AnyProof::Cases { .. } => Err(wrong_kind(name)),
         }
@@ -270,11 +335,11 @@ impl Subject<'_> {
         budget: &Budget,
     ) -> Result<Violation, Rejection> {
         let ProvedLemma { property, proof } = lemma;
-        let Goal::Safety(excluded) = self.goal(property)? else { return Err(wrong_kind(property)) };
+        let Goal::Safety(excluded) = self.subject.goal(property)? else { return Err(wrong_kind(property)) };
 
         // The model's properties read the counters, which a reduced model no longer updates.
-        let has_all_variables = self.protocol.counters.eliminated.is_empty();
-        let remaining = match violation.assuming(excluded, self.protocol) {
+        let has_all_variables = self.subject.protocol.counters.eliminated.is_empty();
+        let remaining = match violation.assuming(excluded, self.subject.protocol) {
             Some(remaining) if has_all_variables => remaining,
             _ => return Err(inapplicable(format!("`{property}` cannot be assumed in this proof"))),
         };
@@ -294,10 +359,10 @@ impl Subject<'_> {
         proofs: &[AnyProof],
         budget: &Budget,
     ) -> Result<Reduction, Rejection> {
-        if !self.protocol.counters.eliminated.is_empty() {
+        if !self.subject.protocol.counters.eliminated.is_empty() {
             return Err(inapplicable("it eliminates counters twice"));
         }
-        let reduction = Reduction::new(self.protocol, equations).map_err(inapplicable)?;
+        let reduction = Reduction::new(self.subject.protocol, equations).map_err(inapplicable)?;
         let expected = reduction.obligations.len();
         if proofs.len() != expected {
             return Err(inapplicable(format!(
@@ -307,8 +372,7 @@ impl Subject<'_> {
         }
 
         for (obligation, proof) in reduction.obligations.iter().zip(proofs) {
-            let subject = Subject { protocol: reduction.protocol_of(obligation.claim), ..*self };
-            subject.check_safety(
+            self.about(reduction.protocol_of(obligation.claim)).check_safety(
                 &obligation.name,
                 &Violation::Condition(obligation.error.clone()),
                 proof,
@@ -318,7 +382,7 @@ impl Subject<'_> {
         Ok(reduction)
     }
 
-    /// Like [`Subject::check_safety`], for a liveness property.
+    /// Like [`Checker::check_safety`], for a liveness property.
     fn check_liveness(
         &self,
         name: &str,
@@ -326,10 +390,12 @@ impl Subject<'_> {
         proof: &AnyProof,
         budget: &Budget,
     ) -> Result<(), Rejection> {
-        let protocol = self.protocol;
+        let protocol = self.subject.protocol;
         let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
         match proof {
-            AnyProof::Ranking(rankings) => ranking::check(protocol, goal, &self.granted(), rankings, budget),
+            AnyProof::Ranking(rankings) => {
+                self.check_rankings(&Monitor::all(protocol, goal)?, rankings, budget)
+            }
             AnyProof::Extended { extension, proof } => {
                 let AnyProof::Ranking(rankings) = &**proof else {
                     return Err(wrong_kind(name));
@@ -339,17 +405,12 @@ impl Subject<'_> {
                 for lemma in &extension.lemmas {
                     self.check_liveness(
                         &lemma.property,
-                        self.temporal(&lemma.property)?,
+                        self.subject.temporal(&lemma.property)?,
                         &lemma.proof,
                         budget,
                     )?;
                 }
-                ranking::check_monitors(
-                    &self.monitors(name, goal, extension)?,
-                    &self.granted(),
-                    rankings,
-                    budget,
-                )
+                self.check_rankings(&self.subject.monitors(name, goal, extension)?, rankings, budget)
             }
             AnyProof::Counters { equations, obligations, proof } => {
                 let reduction = self.check_reduction(equations, obligations, budget)?;
@@ -357,15 +418,16 @@ impl Subject<'_> {
 
                 // The other properties may serve as lemmas.
                 let goals: Result<Vec<_>, _> =
-                    self.properties.iter().map(|(_, goal)| reduction.goal(goal)).collect();
+                    self.subject.properties.iter().map(|(_, goal)| reduction.goal(goal)).collect();
                 let goals = goals.map_err(inapplicable)?;
-                let properties: Vec<_> = self.properties.iter().map(|(name, _)| *name).zip(&goals).collect();
-                let reduced = Subject { protocol: &reduction.protocol, properties: &properties, ..*self };
-                reduced.check_liveness(name, &temporal, proof, budget)
+                let properties: Vec<_> =
+                    self.subject.properties.iter().map(|(name, _)| *name).zip(&goals).collect();
+                let subject =
+                    Subject { protocol: &reduction.protocol, properties: &properties, ..self.subject };
+                Checker { subject, ..*self }.check_liveness(name, &temporal, proof, budget)
             }
             AnyProof::Relaxed { without, proof } => {
-                let relaxed = Subject { protocol: &without.apply(protocol), ..*self };
-                relaxed.check_liveness(name, temporal, proof, budget)
+                self.about(&without.apply(protocol)).check_liveness(name, temporal, proof, budget)
             }
             AnyProof::Cases { proofs } => {
                 let Temporal::LocalDeadlock(local) = temporal else { return Err(wrong_kind(name)) };
@@ -403,7 +465,7 @@ impl Subject<'_> {
     ) -> Result<(), Rejection> {
         // Every run of an instance may end at its bounds, although the model goes on forever. Only a monitor
         // accounts for that.
-        let protocol = self.protocol;
+        let protocol = self.subject.protocol;
         if protocol.has_value_sorts() {
             return Err(inapplicable("the recurrent-set rule assumes that every instance is finite"));
         }
@@ -421,7 +483,12 @@ impl Subject<'_> {
             && let Some(expansion) = &trivial
             && let Some(violation) = expansion.violation(goal)
         {
-            return check(&expansion.system, violation, expansion.fairness(&self.granted()), recurrence);
+            return check(
+                &expansion.system,
+                violation,
+                expansion.fairness(&self.subject.granted()),
+                recurrence,
+            );
         }
 
         let (expansion, recurrence) = match proof {
@@ -433,7 +500,12 @@ impl Subject<'_> {
             _ => return Err(wrong_kind(name)),
         };
         let expansion = &expansion.map_err(no_expansion)?;
-        check(&expansion.system, expansion.violation.clone(), expansion.fairness(&self.granted()), recurrence)
+        check(
+            &expansion.system,
+            expansion.violation.clone(),
+            expansion.fairness(&self.subject.granted()),
+            recurrence,
+        )
     }
 }
 
@@ -451,8 +523,4 @@ fn wrong_kind(name: &str) -> Rejection {
 
 fn no_expansion(reason: NoExpansion) -> Rejection {
     if let NoExpansion::Stopped(stop) = reason { stop.into() } else { inapplicable(reason) }
-}
-
-fn no_theory(reason: NoTheory) -> Rejection {
-    if let NoTheory::Stopped(stop) = reason { stop.into() } else { inapplicable(reason) }
 }

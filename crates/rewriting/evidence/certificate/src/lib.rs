@@ -35,10 +35,12 @@
 
 pub mod check;
 mod claim;
+mod clause_proofs;
 pub mod data;
 pub mod generalization;
 pub mod premise;
 pub mod program;
 pub mod relaxation;
 
-pub use claim::{Claim, NoClaim, Subject, certify, claimed_property};
+pub use claim::{Claim, NoClaim, Subject, certify, claimed_property, read_document, visit_clause_proofs};
+pub use clause_proofs::ClauseProofs;

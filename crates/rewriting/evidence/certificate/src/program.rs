@@ -46,6 +46,10 @@ Usage: paramcheck-certify MODEL CERTIFICATE [NAME=VALUE]... [-p PROPERTY] [--fai
 
 Exit code: 0 accepted, 1 rejected, 2 invalid input";
 
+const REPAIR_HELP: &str = "\
+help: if the model or paramcheck has changed since the proof, `paramcheck certify --update MODEL CERTIFICATE` \
+repairs the file, or names the invariant that fails";
+
 const ACCEPTED: u8 = 0;
 const REJECTED: u8 = 1;
 const BAD_INPUT: u8 = 2;
@@ -177,6 +181,9 @@ fn run(arguments: &Arguments) -> Result<(u8, String), String> {
                 ACCEPTED,
                 format!("accepted: {}{values}", statement(subject, &definitions[claim.property], &claim)),
             )
+        }
+        Err(NoClaim::Rejected(reason)) if reason.may_be_repaired() => {
+            (REJECTED, format!("rejected: {reason}\n{REPAIR_HELP}"))
         }
         Err(NoClaim::Rejected(reason)) => (REJECTED, format!("rejected: {reason}")),
         Err(NoClaim::Unreadable(error)) => {

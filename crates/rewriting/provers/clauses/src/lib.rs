@@ -74,6 +74,8 @@ pub enum Depth {
     /// No search: only the invariants that are inductive as written are proved. Unless the topology matters, no instance
     /// is sampled.
     Written,
+    /// All attempts at proofs by induction, but no candidate lemmas. It suits invariants that have been proved before.
+    Given,
     /// The first attempts of the backward search, with little work, and proofs by induction. It
     /// suits conjectures, which may be false or needlessly hard.
     Broad,

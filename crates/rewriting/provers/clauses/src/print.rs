@@ -168,6 +168,11 @@ impl<'a> Printer<'a> {
         lines
     }
 
+    /// Writes a lemma in normal form, whether or not the language can express it.
+    pub fn lemma(&self, formula: &Formula) -> String {
+        Printer { theory: &self.decoded_theory(), ..*self }.formula(formula, &[])
+    }
+
     /// Writes one clause, whether or not the language can express it.
     pub(crate) fn clause(&self, cube: &Cube) -> String {
         let printer = Printer { theory: &self.decoded_theory(), ..*self };

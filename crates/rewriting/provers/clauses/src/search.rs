@@ -24,6 +24,7 @@ use paramcheck_base::graph::reachable;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::system::{Action, Packed};
+use paramcheck_rewriting_logic::cube as logic;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, StepId, Theory};
@@ -40,7 +41,7 @@ use crate::samples::{Among, Hit, Samples};
 use crate::tuning::caution::CAUTIOUS_AFTER;
 use crate::tuning::resampling::{EXTRA_STEPS_PARTS, MAX_EXTRA_STEPS, MAX_STEPS};
 use crate::witnesses::blockers;
-use crate::{DirectEngine, Obstacle, Property};
+use crate::{Depth, DirectEngine, Obstacle, Options, Property};
 
 /// The work for one bad cube, or for its part between two pauses.
 const BLOCKING_WORK: u64 = 100_000_000;
@@ -220,6 +221,8 @@ pub(crate) struct Search<'a> {
     pub(crate) forced: Vec<StepId>,
     /// See [`Options::movers`](crate::Options::movers).
     pub(crate) movers: crate::Movers,
+    /// Whether inference may propose lemmas.
+    pub(crate) has_candidates: bool,
 }
 
 impl<'a> Search<'a> {
@@ -228,7 +231,7 @@ impl<'a> Search<'a> {
         properties: Vec<(&'a str, Property<'a>)>,
         direct_engine: Box<dyn DirectEngine + 'a>,
         effort: Effort,
-        movers: crate::Movers,
+        options: &Options,
     ) -> Self {
         let (names, properties) = properties.into_iter().unzip();
         Search {
@@ -254,7 +257,8 @@ impl<'a> Search<'a> {
             wrong_candidates: 0,
             reliability: Reliability::default(),
             forced: Vec::new(),
-            movers,
+            movers: options.movers,
+            has_candidates: options.depth != Depth::Given,
         }
     }
 
@@ -271,6 +275,13 @@ impl<'a> Search<'a> {
     pub(crate) fn wanted(&self, endings: &[Option<Ending>]) -> Vec<usize> {
         let all = self.properties.iter().zip(endings);
         all.positions(|(property, ending)| property.is_wanted && Ending::is_open(ending.as_ref())).collect()
+    }
+
+    /// Adds a clause that has been proved elsewhere.
+    pub(crate) fn assume(&mut self, cube: &logic::Cube) {
+        let id = self.add(Role::Invariant, Cube::import(&self.theory, cube));
+        self.clauses[id].is_proved = true;
+        self.live.push(id);
     }
 
     /// Returns the proved invariants.

@@ -12,12 +12,14 @@ mod tests;
 
 use backward::Backward;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_logic::cube::Cube;
+use paramcheck_rewriting_logic::theory::Theory;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::effort::Effort;
-use crate::induction::{Diagnosis, Inferrer, Survey, Written};
+use crate::induction::{Diagnosis, Impasse, Inferrer, Survey, Written};
 use crate::journal::{AS_WRITTEN, INFERENCE, Journal, SAMPLING};
 use crate::samples::Samples;
 use crate::search::{Ending, Run, Search};
@@ -102,7 +104,7 @@ impl<'a> Prover<'a> {
                 properties,
                 direct_engine,
                 Effort::up_to(options.max_work),
-                options.movers,
+                &options,
             ),
             depth: options.depth,
             inference_factor: options.inference_factor,
@@ -119,6 +121,21 @@ impl<'a> Prover<'a> {
             inference_work: 0,
             owed: 0,
         }
+    }
+
+    /// Takes the `clauses` as proved, before the first turn. `theory` extends that of the translation by the fields
+    /// that they and the properties need. The proofs will list the clauses that they use, but not their support.
+    pub fn assume(&mut self, theory: Theory, clauses: &[Cube]) {
+        self.search.theory = theory;
+        for cube in clauses {
+            self.search.assume(cube);
+        }
+    }
+
+    /// Returns the obligation that has prevented the proof of the property at `position` from the invariants as
+    /// they are written.
+    pub fn impasse(&self, position: usize) -> Option<&Impasse> {
+        self.written.as_ref()?.impasse(position)
     }
 
     /// Makes the property at `position` wanted, before the first turn.
@@ -255,7 +272,7 @@ impl<'a> Prover<'a> {
                 self.inference_work < self.inference_factor * BROAD_WORK
             }
             Depth::Broad => self.inference_work < HISTORY_WORK.max(self.inference_factor * BROAD_WORK),
-            Depth::Full => true,
+            Depth::Given | Depth::Full => true,
         };
         let is_finished = self.inferrer.as_ref().is_some_and(|inferrer| inferrer.is_finished(&self.endings));
         has_work && !is_finished && !self.journal.skips(INFERENCE)

@@ -58,8 +58,10 @@ fn define(
         .enumerate()
         .find(|(_, field)| field.witness() == Some(&cubes[..]) && field.arguments == arguments);
     Ok(known.map(|(id, _)| id).or_else(|| {
-        let name =
-            format!("witness {}", theory.fields.iter().filter(|field| field.witness().is_some()).count() + 1);
+        // The witness variables of a stored proof keep their names, whose numbers may have gaps.
+        let count = theory.fields.iter().filter(|field| field.witness().is_some()).count();
+        let mut names = (count + 1..).map(|number| format!("witness {number}"));
+        let name = names.find(|name| theory.fields.iter().all(|field| field.name != *name))?;
         Some(theory.fields.push(Field {
             name,
             arguments,

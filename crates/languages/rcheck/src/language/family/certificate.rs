@@ -7,7 +7,8 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{
-    Certified, CheckResult, CheckedBy, Explanation, Failure, Kind, Proof, PropertyId, Selection, Status,
+    Certified, CheckResult, CheckedBy, Explanation, Failure, Kind, Proof, PropertyId, Repair, Selection,
+    Status,
 };
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
 use paramcheck_text::printable;
@@ -43,6 +44,12 @@ struct Bundle {
     property: String,
     /// The certificates of the rewriting systems, by the names of the obligations.
     obligations: BTreeMap<String, serde_json::Value>,
+}
+
+impl Bundle {
+    fn text(&self) -> String {
+        serde_json::to_string_pretty(self).expect("a bundle has only strings as keys") + "\n"
+    }
 }
 
 /// Returns the result for a property whose `obligations` are all proved. It inherits their assumption.
@@ -83,11 +90,11 @@ pub(super) fn write(result: &CheckResult) -> Option<String> {
             bundle.obligations.insert(obligation.property.name.clone(), serde_json::from_str(&text).ok()?);
         }
     }
-    Some(serde_json::to_string_pretty(&bundle).ok()? + "\n")
+    Some(bundle.text())
 }
 
-/// Checks a certificate. The obligations come from the model, never from the file.
-pub(super) fn certify(agents: &Agents, file: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+/// Reads a certificate, and finds its property.
+fn read(agents: &Agents, file: &SourceFile) -> Result<(Bundle, PropertyId), Failure> {
     let bundle: Bundle = serde_json::from_str(&printable::blank_json(&file.text)).map_err(|error| {
         let message = format!("`{}` is not a certificate for R-CHECK: {error}", file.name);
         Failure::input(
@@ -105,6 +112,39 @@ pub(super) fn certify(agents: &Agents, file: &SourceFile, budget: &Budget) -> Re
             "check that this is the right model, or define the property with --property",
         )
     })?;
+    Ok((bundle, id))
+}
+
+/// Repairs the certificate of each obligation. Whatever else is wrong is left for [`certify`] to report.
+pub(super) fn repair(agents: &Agents, file: &SourceFile, budget: &Budget) -> Result<Repair, Failure> {
+    let (mut bundle, id) = read(agents, file)?;
+    for part in [agents.fault(), id].into_iter().dedup() {
+        let target = match agents.target(part, budget) {
+            Err(Failure::Input(_)) => continue,
+            other => other?,
+        };
+        for name in &target.translation.obligations {
+            let Some(certificate) = bundle.obligations.get_mut(name) else { continue };
+            match target.family().repair(&SourceFile::new(name, certificate.to_string()), budget) {
+                Ok(Repair::Done(text)) => {
+                    *certificate = serde_json::from_str(&text).expect("a certificate is JSON")
+                }
+                Ok(Repair::Failed(reason)) => return Ok(Repair::Failed(about_obligation(name, &reason))),
+                Err(Failure::Input(_)) => {}
+                Err(failure) => return Err(failure),
+            }
+        }
+    }
+    Ok(Repair::Done(bundle.text()))
+}
+
+fn about_obligation(name: &str, reason: &str) -> String {
+    format!("the obligation `{name}`: {reason}")
+}
+
+/// Checks a certificate. The obligations come from the model, never from the file.
+pub(super) fn certify(agents: &Agents, file: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+    let (bundle, id) = read(agents, file)?;
     let mut accepted = Vec::new();
     for part in [agents.fault(), id].into_iter().dedup() {
         for certified in check(agents, part, &bundle, budget)? {
@@ -129,7 +169,7 @@ fn check(
         other => other?,
     };
     let check_one = |name: &String| {
-        let rejected = |reason: &str| Certified::Rejected(format!("the obligation `{name}`: {reason}"));
+        let rejected = |reason: &str| Certified::Rejected(about_obligation(name, reason));
         let Some(certificate) = bundle.obligations.get(name) else {
             return Ok(rejected("it has no certificate"));
         };

@@ -72,9 +72,8 @@ impl<'a> Subject<'a> {
     }
 
     fn check(&self, certificate: &RankingCertificate) -> Result<(), Rejection> {
-        ranking::check(
-            &self.protocol,
-            self.goal(),
+        ranking::check_monitors(
+            &Monitor::all(&self.protocol, self.goal())?,
             &self.protocol.fairness,
             certificate,
             &Budget::unlimited(),

@@ -27,6 +27,8 @@ use paramcheck_rewriting_logic::theory::{ErrorStates, Step, Theory};
 use paramcheck_rewriting_rules::error::NamedError;
 use tableau::{Branch, Tableau};
 
+pub use self::induction::read_lemmas;
+pub use self::read::invariant as read_clauses;
 use self::read::reject;
 use super::{Rejection, compare};
 use crate::data::Certificate;

@@ -9,7 +9,6 @@ use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::ErrorStates;
 use paramcheck_rewriting_protocol::goal;
-use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::model::build::{all, any, equal, exists, forall, is, none, truth, values};
 use paramcheck_rewriting_protocol::model::{
@@ -51,21 +50,8 @@ impl From<Assumed> for Strength {
     }
 }
 
-/// Checks that `certificate` proves `goal` for all instances of `protocol`, under the `granted` fairness.
-///
-/// # Errors
-/// A [`Rejection`] that names the first failure.
-pub fn check(
-    protocol: &Protocol,
-    goal: LiveGoal<'_>,
-    granted: &Fairness,
-    certificate: &RankingCertificate,
-    budget: &Budget,
-) -> Result<(), Rejection> {
-    check_monitors(&Monitor::all(protocol, goal)?, granted, certificate, budget)
-}
-
-/// Like [`check`], for the monitors of a property. The caller must have proofs of their liveness lemmas.
+/// Checks that `certificate` proves the property that has these `monitors` for all instances, under the `granted`
+/// fairness. The caller must have proofs of their liveness lemmas.
 ///
 /// # Errors
 /// A [`Rejection`] that names the first failure.
@@ -73,6 +59,19 @@ pub fn check_monitors(
     monitors: &[Monitor],
     granted: &Fairness,
     certificate: &RankingCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    let check_proofs =
+        |obligations: &Obligations, ranking: &Ranking| obligations.check(&ranking.proofs, budget);
+    check_arguments(monitors, granted, certificate, &check_proofs, budget)
+}
+
+/// Like [`check_monitors`], but leaves the obligations of each argument to `check_proofs`.
+pub(crate) fn check_arguments(
+    monitors: &[Monitor],
+    granted: &Fairness,
+    certificate: &RankingCertificate,
+    check_proofs: &dyn Fn(&Obligations, &Ranking) -> Result<(), Rejection>,
     budget: &Budget,
 ) -> Result<(), Rejection> {
     // The certificate says only which monitors are divided. Their cases come from the model.
@@ -88,14 +87,13 @@ pub fn check_monitors(
     }
 
     compare([("number of rankings", certificate.rankings.len().to_string(), required.len().to_string())])?;
-    for (monitor, Ranking { case, dropped, argument, proofs }) in
-        required.into_iter().zip(&certificate.rankings)
-    {
+    for (monitor, ranking) in required.into_iter().zip(&certificate.rankings) {
+        let Ranking { case, dropped, argument, .. } = ranking;
         let [claimed, expected] =
             [case.as_deref(), monitor.case.map(Case::name)].map(|name| name.unwrap_or("none"));
         compare([("case", claimed.to_owned(), expected.to_owned())])?;
         let monitor = &monitor.dropping(dropped).map_err(Rejection::Ranking)?;
-        Obligations::new(monitor, granted, argument, budget)?.check(proofs, budget)?;
+        check_proofs(&Obligations::new(monitor, granted, argument, budget)?, ranking)?;
     }
     Ok(())
 }
@@ -269,7 +267,7 @@ impl Obligations {
         Ok((translation, goals))
     }
 
-    fn check(&self, proofs: &[ClauseCertificate], budget: &Budget) -> Result<(), Rejection> {
+    pub(crate) fn check(&self, proofs: &[ClauseCertificate], budget: &Budget) -> Result<(), Rejection> {
         compare([("number of proofs", proofs.len().to_string(), self.all.len().to_string())])?;
         let Some(first) = proofs.first() else { return Ok(()) };
         let (translation, goals) = match self.translate(budget) {

@@ -79,6 +79,9 @@ pub enum Rejection {
     /// A proof by clauses is malformed or fails.
     #[error("{0}")]
     Clauses(String),
+    /// A proof by clauses in a certificate file fails for this reason, although its invariants may still be inductive.
+    #[error("{0}")]
+    Unfitting(Box<Rejection>),
     /// A proof by rankings is malformed or fails.
     #[error("{0}")]
     Ranking(String),
@@ -112,6 +115,16 @@ pub enum Rejection {
         /// Its position.
         configuration: usize,
     },
+}
+
+impl Rejection {
+    /// Whether new refutations might make the certificate valid.
+    pub fn may_be_repaired(&self) -> bool {
+        match self {
+            Rejection::Lemma { reason, .. } | Rejection::Safety { reason, .. } => reason.may_be_repaired(),
+            _ => matches!(self, Rejection::Unfitting(_)),
+        }
+    }
 }
 
 impl From<Stop> for Rejection {

@@ -17,6 +17,7 @@ pub struct Induction {
     /// The lemmas.
     pub lemmas: Vec<Lemma>,
     /// A refutation of each case of the error.
+    #[serde(default)]
     pub error: Vec<Refutation>,
 }
 
@@ -67,8 +68,10 @@ pub struct Lemma {
     /// The formula.
     pub formula: Formula,
     /// The refutation of an initial state that violates it.
+    #[serde(default)]
     pub start: Refutation,
     /// A refutation for each step that changes one of its fields, in the order of the steps.
+    #[serde(default)]
     pub steps: Vec<Refutation>,
     /// The refutation of a state that violates it, but satisfies the earlier lemmas. It replaces `start` and `steps`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,7 +1,7 @@
 //! Forged arguments by rankings, and the monitors that they are about.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_certificate::check::ranking::{Obligations, check};
+use paramcheck_rewriting_certificate::check::ranking::{Obligations, check_monitors};
 use paramcheck_rewriting_certificate::data::ranking::{
     Argument, Assumed, EventualClaim, Measure, Premise, Ranking, RankingCertificate, RankingLemma, Set,
 };
@@ -33,7 +33,8 @@ pub(crate) fn goal(protocol: &Protocol) -> LiveGoal<'_> {
 
 fn check_rankings(protocol: &Protocol, rankings: Vec<Ranking>) -> Result<(), String> {
     let certificate = RankingCertificate { rankings };
-    check(protocol, goal(protocol), &protocol.fairness, &certificate, &Budget::unlimited())
+    let monitors = Monitor::all(protocol, goal(protocol)).unwrap();
+    check_monitors(&monitors, &protocol.fairness, &certificate, &Budget::unlimited())
         .map_err(|reason| reason.to_string())
 }
 

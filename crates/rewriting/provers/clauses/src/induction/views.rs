@@ -152,6 +152,10 @@ impl Views {
         state: Unwanted<'_>,
         rejected: &[Pattern],
     ) -> Result<Option<Cube>, Stop> {
+        if !search.has_candidates {
+            return Ok(None);
+        }
+
         let Template { max_elements, max_literals, .. } = self.template;
         let elements = state.elements(search);
         let may_derive = self.has_derived() && matches!(state, Unwanted::Sample { .. });

@@ -153,7 +153,10 @@ impl Written {
             let persistence =
                 if self.wasted >= max_wasted || (needed.is_none() && !is_last && !has_obligations) {
                     Persistence::Brief
-                } else if is_last && needed.is_some() && self.wasted < MAX_WASTED_FOR_LONG {
+                } else if is_last
+                    && (needed.is_some() || depth == Depth::Given)
+                    && self.wasted < MAX_WASTED_FOR_LONG
+                {
                     Persistence::Long
                 } else {
                     Persistence::Moderate

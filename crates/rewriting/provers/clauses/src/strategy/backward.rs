@@ -129,7 +129,7 @@ impl Backward {
 
         let stages = match depth {
             _ if has_counts => &[],
-            Depth::Written => &[][..],
+            Depth::Written | Depth::Given => &[][..],
             Depth::Broad => SHORT_AGENDA,
             Depth::Full => FULL_AGENDA,
         };

@@ -16,6 +16,7 @@ use paramcheck_rewriting_automata::outcome::{self, NoExplorer};
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
+use paramcheck_rewriting_clauses::induction::Impasse;
 use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{
     Depth, DirectEngine, Options, Outcome, Outcomes, Prover, Start, Thoroughness,
@@ -115,6 +116,8 @@ pub struct ClauseProver<'a> {
     claims: &'a [Claim<'a>],
     prover: Prover<'a>,
     starts: Rc<RefCell<Decided>>,
+    /// The clauses of a stored proof, with their start cubes. Every certificate begins with them.
+    assumed: Proof,
     is_wanted: Vec<bool>,
     certificates: Vec<Option<Result<ClauseCertificate, Stop>>>,
 }
@@ -136,9 +139,25 @@ impl<'a> ClauseProver<'a> {
             claims,
             prover: Prover::new(translation, properties, Box::new(engine), options),
             starts,
+            assumed: Proof::default(),
             is_wanted: claims.iter().map(|claim| claim.property.is_wanted).collect(),
             certificates: vec![None; claims.len()],
         }
+    }
+
+    /// Builds on clauses that the checker has accepted, as described for [`Prover::assume`]. `starts` has the
+    /// certificates of their start cubes.
+    pub(crate) fn assume(&mut self, theory: Theory, clauses: Proof, starts: &[data::StartCube]) {
+        self.prover.assume(theory, &clauses.clauses);
+        for (cube, start) in clauses.starts.iter().zip(starts) {
+            self.starts.borrow_mut().certificates.insert(cube.clone(), start.certificate.clone());
+        }
+        self.assumed = clauses;
+    }
+
+    /// See [`Prover::impasse`].
+    pub(crate) fn impasse(&self, position: usize) -> Option<&Impasse> {
+        self.prover.impasse(position)
     }
 
     /// Makes the claim at `position` wanted, before the first turn.
@@ -247,9 +266,10 @@ impl<'a> ClauseProver<'a> {
         budget.progress.enter(Phase::Certifying);
 
         // The certificates share all clauses, so that these are checked once.
+        let all = [&self.assumed].into_iter().chain(proofs.iter().map(|(_, proof)| *proof));
         let union = Proof {
-            clauses: proofs.iter().flat_map(|(_, proof)| &proof.clauses).unique().cloned().collect(),
-            starts: proofs.iter().flat_map(|(_, proof)| &proof.starts).unique().cloned().collect(),
+            clauses: all.clone().flat_map(|proof| &proof.clauses).unique().cloned().collect(),
+            starts: all.flat_map(|proof| &proof.starts).unique().cloned().collect(),
             splits: proofs.iter().flat_map(|(_, proof)| &proof.splits).cloned().collect(),
             induction: None,
         };

@@ -50,6 +50,35 @@ impl LemmaProof {
     }
 }
 
+/// Returns the lemmas of `proof` without checking them, and adds its threshold variables to `theory`.
+///
+/// # Errors
+/// They are not well-formed.
+pub fn read_lemmas(theory: &mut Theory, proof: &data::Induction, budget: &Budget) -> Read<Vec<Formula>> {
+    let (_, lemmas) = read(theory, proof, budget)?;
+    Ok(lemmas)
+}
+
+/// Like [`read_lemmas`], but also returns the names that the refutations may use.
+fn read<'a>(
+    theory: &'a mut Theory,
+    proof: &'a data::Induction,
+    budget: &Budget,
+) -> Read<(Vocabulary<'a>, Vec<Formula>)> {
+    let mut derived = Vec::new();
+    for written in &proof.thresholds {
+        budget.check()?;
+        let anchors = read::sorts(theory, &written.anchors)?;
+        let definition = threshold(theory, &anchors, written)?;
+        derived.push((written.name.as_str(), theory.define_threshold(&anchors, definition)));
+    }
+
+    let vocabulary = Vocabulary { theory, derived };
+    let lemmas =
+        proof.lemmas.iter().map(|lemma| formula(&vocabulary, &[], &lemma.formula, 0)).try_collect()?;
+    Ok((vocabulary, lemmas))
+}
+
 /// Checks that no reachable state is in `goal`, given that none is in one of `clauses`. Skips the proofs of lemmas that
 /// have been `replayed`, and adds the others.
 pub(super) fn check(
@@ -61,17 +90,8 @@ pub(super) fn check(
     budget: &Budget,
 ) -> Read<()> {
     let mut extended = theory.clone();
-    let mut derived = Vec::new();
-    for written in &proof.thresholds {
-        budget.check()?;
-        let anchors = read::sorts(theory, &written.anchors)?;
-        let field = extended.define_threshold(&anchors, threshold(theory, &anchors, written)?);
-        derived.push((written.name.as_str(), field));
-    }
-    let theory = &extended;
-    let vocabulary = Vocabulary { theory, derived };
-    let lemmas: Vec<_> =
-        proof.lemmas.iter().map(|lemma| formula(&vocabulary, &[], &lemma.formula, 0)).try_collect()?;
+    let (vocabulary, lemmas) = read(&mut extended, proof, budget)?;
+    let theory = vocabulary.theory;
     let clauses = clauses.iter().map(|cube| theory.clause(cube)).collect();
     let checker = InductionChecker {
         vocabulary,

@@ -24,10 +24,10 @@ fn find<'a>(names: impl IntoIterator<Item = &'a String>, name: &str, what: &str)
 }
 
 /// Returns the theory with the certificate's witness variables, and the proof without its splits.
-pub(super) fn invariant(
-    original: &Theory,
-    certificate: &ClauseCertificate,
-) -> Result<(Theory, Proof), Rejection> {
+///
+/// # Errors
+/// They are not well-formed.
+pub fn invariant(original: &Theory, certificate: &ClauseCertificate) -> Result<(Theory, Proof), Rejection> {
     let mut theory = original.clone();
     for data::Witness { name, anchors, cubes } in &certificate.witnesses {
         let anchors = sorts(original, anchors)?;

@@ -358,6 +358,9 @@ impl Prover<'_, '_> {
         ];
 
         templates.dedup();
+        if !self.search.has_candidates {
+            templates.truncate(1);
+        }
         templates
     }
 
