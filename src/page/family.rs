@@ -2,7 +2,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::{self as driver, text};
-use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Picture};
+use paramcheck_interface::{About, Certified, Explanation, Failure, Needs, Picture, Verdict};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
@@ -119,9 +119,12 @@ pub fn certify(
 ) -> Result<Certification, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     let certificate = SourceFile::new("certificate", &request.certificate);
-    match paramcheck_driver::certify(subject.family()?, &certificate, budget).map(|checked| checked.certified)
+    match paramcheck_driver::certify(&*subject.model, subject.family()?, &certificate, budget)
+        .map(|checked| checked.certified)
     {
-        Ok(Certified::Accepted(result)) => Ok(Certification { accepted: true, text: text::claim(&result) }),
+        Ok(Certified::Accepted(result)) => {
+            Ok(Certification { accepted: result.verdict() == Verdict::Proved, text: text::claim(&result) })
+        }
         Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
         Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),
         Err(failure) => Err(failure),

@@ -30,16 +30,21 @@ pub(crate) fn tests() -> Vec<Test> {
     tests
 }
 
+/// Runs `paramcheck-certify`.
+pub(super) fn standalone(words: &[&str]) -> Run {
+    let mut command = Command::new(&*CERTIFY);
+    command.args(words).stdout(Stdio::piped()).stderr(Stdio::piped());
+    finish(command)
+}
+
 /// Runs both checkers, which must agree. Returns the run of `paramcheck certify`, and then that of the other.
 fn certify(model: &str, certificate: &str) -> [Run; 2] {
-    let mut standalone = Command::new(&*CERTIFY);
-    standalone.args([model, certificate]).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let runs = [run(&["certify", model, certificate]), finish(standalone)];
+    let runs = [run(&["certify", model, certificate]), standalone(&[model, certificate])];
     assert_eq!(runs[0].code, runs[1].code, "{runs:?}");
     runs
 }
 
-fn read_json(path: &str) -> Value {
+pub(super) fn read_json(path: impl AsRef<Path>) -> Value {
     serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap()
 }
 
@@ -66,13 +71,22 @@ fn a_certificate_includes_both_premises() {
         ("/initial/values", json!(["a = 617284"])),
         ("/initial/values/0", json!("a = 0")),
     ] {
+        let is_by_types = value["kind"] == "types";
         let mut forged = genuine.clone();
         *forged.pointer_mut(pointer).unwrap() = value;
-        assert_eq!(
-            certify(&model, &file(&folder, "forged.json", forged.to_string()))[0].code,
-            1,
-            "{pointer}"
-        );
+        let forged = file(&folder, "forged.json", forged.to_string());
+        assert_eq!(standalone(&[&model, &forged]).code, 1, "{pointer}");
+
+        // The model has both premises, so `paramcheck certify` can find the evidence for them again.
+        let checked = run(&["certify", &model, &forged]);
+        if pointer.starts_with("/initial") || pointer == "/fault" && is_by_types {
+            assert!(
+                checked.code == 0 && checked.errors.contains("needed a repair"),
+                "{pointer}: {checked:?}"
+            );
+        } else {
+            assert_eq!(checked.code, 1, "{pointer}");
+        }
     }
 
     // The proof of the property itself is still valid for these models.
@@ -85,7 +99,7 @@ fn a_certificate_includes_both_premises() {
 fn both_checkers_state_the_assumptions() {
     let path = file(&folder("stated-assumptions"), "proof.json", "");
     for (name, property, assumption) in
-        [("assumption", "few", "with #Proc <= 3"), ("bounded-size", "small", "without an initial state")]
+        [("assumption", "few", "with #Proc <= 3"), ("leader-and-deputy", "led", "without an initial state")]
     {
         let model = format!("{CASES}/{name}.rws");
         assert_eq!(run(&[&model, "-p", property, "--certificate", &path]).code, 0);
@@ -116,8 +130,9 @@ fn a_certificate_cannot_define_a_built_in_property() {
     });
     let path = file(&folder("built-in"), "forged.json", forged.to_string());
     assert_eq!(certify(&format!("{CASES}/hidden-deadlock.rws"), &path)[0].code, 2);
-    let output = run(&["certify", &format!("{CASES}/clock.cub"), &path]).output_of(1);
-    assert!(output.contains("which the model does not define"), "{output}");
+    let rejected = run(&["certify", &format!("{CASES}/clock.cub"), &path]);
+    assert_eq!(rejected.code, 1);
+    assert!(rejected.output.contains("which the model does not define"), "{rejected:?}");
 }
 
 /// Has both checkers accept the certificate of each property that is proved. Returns the kind of each proof.

@@ -1,18 +1,16 @@
 //! A certificate outlives its refutations: `paramcheck certify` recomputes them from its invariants.
 
-use std::fs;
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use itertools::Itertools;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::Tier;
 use serde_json::{Value, json};
 
+use super::certificates::{read_json, standalone};
 use super::harness::{Test, functions};
-use super::programs::CERTIFY;
 use super::stored;
-use crate::common::program::{Run, arguments, file, finish, folder, run};
+use crate::common::program::{arguments, file, folder, run};
 
 /// `agree` needs `recorded`, and the two alternate quantifiers, so their proof has refutations.
 const VOTES: &str = "const BUG = 0;
@@ -59,16 +57,6 @@ fn delete_refutations(value: &mut Value) {
         Value::Object(fields) => fields.values_mut().for_each(delete_refutations),
         _ => {}
     }
-}
-
-fn read_json(path: impl AsRef<Path>) -> Value {
-    serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap()
-}
-
-fn standalone(words: &[&str]) -> Run {
-    let mut command = Command::new(&*CERTIFY);
-    command.args(words).stdout(Stdio::piped()).stderr(Stdio::piped());
-    finish(command)
 }
 
 /// Asserts that `certificate` is repaired once its refutations are deleted, and that the result needs no further repair.
@@ -142,8 +130,9 @@ fn a_broken_invariant_is_named_with_its_step() {
     let written = read_json(&path);
     let model = file(&folder, "votes.rws", VOTES);
 
-    let rejected = run(&["certify", &model, "BUG=1", &path, "--update"]).output_of(1);
-    assert_eq!(rejected, "rejected: `elect` may violate the invariant `recorded`\n");
+    let rejected = run(&["certify", &model, "BUG=1", &path, "--update"]);
+    assert_eq!(rejected.code, 1);
+    assert_eq!(rejected.output, "rejected: `elect` may violate the invariant `recorded`\n");
     assert_eq!(read_json(&path), written);
 }
 
@@ -153,7 +142,7 @@ fn a_repair_invents_no_invariant() {
     certificate["proof"]["induction"]["lemmas"] = json!([]);
 
     let model = file(&folder, "votes.rws", VOTES);
-    let rejected =
-        run(&["certify", &model, &file(&folder, "empty.json", certificate.to_string())]).output_of(1);
-    assert_eq!(rejected, "rejected: its invariants do not suffice for `agree`\n");
+    let rejected = run(&["certify", &model, &file(&folder, "empty.json", certificate.to_string())]);
+    assert_eq!(rejected.code, 1);
+    assert_eq!(rejected.output, "rejected: its invariants do not suffice for \"agree\"\n");
 }

@@ -92,6 +92,6 @@ fn a_document_keeps_its_keys() {
         add_keys(&serde_json::from_str(&text).unwrap(), "", &mut keys);
         keys
     });
-    assert!(stored.contains("/files/results/trace/steps"));
+    assert!(stored.contains("/results/trace/steps"));
     assert_eq!(stored.difference(&current).collect_vec(), Vec::<&String>::new());
 }

@@ -187,7 +187,7 @@ fn a_proof_states_its_restriction_on_values_that_are_no_process() {
         let text = format!(
             "var X : proc  var Y : proc  var F : bool  predicate away (p) {{ forall j. j <> p }}
              init (z) {{ F = False && {init} }}  unsafe () {{ F = True }}
-             transition t () requires {{ {guard} }} {{ F := True }}"
+             transition t () requires {{ {guard} }} {{ F := True }}  transition stay () {{ F := F }}"
         );
         let result = listed(&[&file(&folder, "restricted.cub", text), "--size", "1..2"], "results").remove(0);
         assert_eq!(result["verdict"], "proved", "{init}");

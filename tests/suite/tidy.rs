@@ -22,13 +22,14 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// Every Rust file of the project (`examples/ring.rs` is a model), and its text.
+/// Every Rust file of the project (`examples/ring.rs` and its stored copy are models), and its text.
 fn files() -> Vec<(String, String)> {
     let root = root();
     let mut found = Vec::new();
     for folder in ["src", "crates", "mona/src", "benches", "tests"] {
         sources(&root.join(folder), &mut found);
     }
+    found.retain(|path| !path.starts_with(root.join("tests/stored")));
     found.sort();
     assert!(found.len() > 400);
     found.iter().map(|path| (project_name(path), fs::read_to_string(path).unwrap())).collect()

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, ValueHint};
 use paramcheck_driver::{self as driver, Certification, text};
 use paramcheck_files::Mode;
-use paramcheck_interface::{Certified, Failure};
+use paramcheck_interface::{Certified, Failure, Verdict};
 
 use crate::cli::command::{Command, Run};
 use crate::cli::document::{Acceptance, Checked, Judgment};
@@ -20,19 +20,21 @@ pub(super) const COMMAND: Command =
 
 #[derive(Args)]
 #[command(override_usage = "paramcheck certify [OPTIONS] MODEL [k=v]... CERTIFICATE")]
-#[command(after_help = "Exit codes: 0 if the certificate is accepted, 1 if it is rejected.
+#[command(
+    after_help = "Exit codes: 0 if the certificate is accepted, 1 if it is rejected, 3 if its property holds only vacuously.
 
 If the model or paramcheck has changed since the proof, the certificate is first repaired: it keeps its
 invariants, and gets new proofs that they are inductive.
 
 Example:
   paramcheck ring.rs --error deadlock --certificate proof.json
-  paramcheck certify ring.rs proof.json")]
+  paramcheck certify ring.rs proof.json"
+)]
 struct Arguments {
     /// The model and its parameters, followed by a file written by --certificate; `-` is standard input
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     words: Vec<PathBuf>,
-    /// Rewrite the certificate if it is accepted only after a repair
+    /// Write the current results back: to each expected.toml, which is created if it is missing, or to a repaired certificate
     #[arg(long)]
     update: bool,
     #[command(flatten)]
@@ -67,7 +69,7 @@ impl Run for Arguments {
 
         let certificate = files::read(evidence, files::CERTIFICATE_BYTES)?;
         let Certification { certified, repaired } =
-            match driver::certify(family, &certificate, &supervisor::budget()) {
+            match driver::certify(&*subject.model, family, &certificate, &supervisor::budget()) {
                 Err(Failure::Input(diagnostic)) => {
                     return Err(Box::new(Rejected { diagnostic, source: Some(certificate) }).into());
                 }
@@ -78,7 +80,11 @@ impl Run for Arguments {
             |outcome, text| Judgment { evidence: certificate.name.clone(), outcome, text, steps: None };
         let result = match certified {
             Certified::Accepted(result) => *result,
-            Certified::Rejected(reason) => return session.judge(judgment(Acceptance::Rejected, reason)),
+            Certified::Rejected(reason) => {
+                session.judge(judgment(Acceptance::Rejected, reason))?;
+                session.note("help: if the model has changed, check the property again, with `--certificate` for a new proof");
+                return Ok(());
+            }
         };
 
         let property = &result.property;
@@ -101,8 +107,13 @@ impl Run for Arguments {
         if property.formula != property.name {
             claim += &format!(" ({} = {})", property.name, property.formula);
         }
+        for warning in &result.warnings {
+            session.diagnostic(warning, Some(&subject.source));
+        }
+        let outcome =
+            if result.verdict() == Verdict::Proved { Acceptance::Accepted } else { Acceptance::Undecided };
         session.add_result(Checked { result, explanation: None })?;
-        session.judge(judgment(Acceptance::Accepted, claim))?;
+        session.judge(judgment(outcome, claim))?;
 
         match repaired {
             Some(text) if self.update => {

@@ -48,7 +48,7 @@ struct Arguments {
     /// The folder to search for models, including its subfolders
     #[arg(value_name = "FOLDER", value_hint = ValueHint::DirPath)]
     folder: PathBuf,
-    /// Write the current results to each expected.toml, and create it where it is missing
+    /// Write the current results back: to each expected.toml, which is created if it is missing, or to a repaired certificate
     #[arg(long)]
     update: bool,
     /// Also write the results to this file, as JUnit XML
@@ -98,6 +98,14 @@ impl Run for Arguments {
                 tally.add(&files::name(&folder.path.join(FILE_NAME)), "file", TestOutcome::Untested);
             }
             session.recover(result)?;
+        }
+
+        let is_complete = !self.update && !supervisor::is_interrupted() && session.exit() == Exit::Success;
+        if is_complete && tally.cases.is_empty() {
+            let name = files::name(&self.folder);
+            let nothing =
+                files::plain(&UNREADABLE, format!("no `{FILE_NAME}` in or below `{name}` lists a result"));
+            return Err(nothing.help("list a model with the expected verdict of a property").into());
         }
 
         if let Some(path) = self.junit.as_deref()

@@ -48,7 +48,7 @@ fn commands_repeat_the_definition_of_every_kind_of_property() {
         ["-p", "error again = #P * #P == 1000"],
         ["--error", "again = #P * #P == 1000"],
         ["-p", "invariant again = #P * #P != 1000"],
-        ["-p", "again = #P * #P == 1000 ~> false"],
+        ["-p", "again = true ~> #P * #P != 1000"],
     ] {
         let [before, after] =
             before_and_after(model, &[option, definition, "--max-states", "300", "--skip", "z3"], 0);

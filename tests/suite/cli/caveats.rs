@@ -33,7 +33,8 @@ fn a_conditional_proof_states_its_assumption_and_falls_with_it() {
 fn every_engine_reports_undefined_values() {
     for engine in ["explicit", "bdd", "ic3", "explicit,ic3"] {
         let proof = check(&format!("labs/caveats/undefined-quantifier.labs --engine {engine} -q"));
-        assert_eq!((proof.code, proof.errors.matches("warning[W0705]").count()), (0, 1), "{proof:?}");
+        assert_eq!((proof.code, proof.errors.matches("warning[W0705]").count()), (3, 1), "{proof:?}");
+        assert_contains(&proof.output, "holds vacuously, because the system never takes a step");
     }
     for engine in ["explicit", "bdd", "ic3", "random", "explicit --simulate 1 --max-steps 2"] {
         let output = check(&format!("labs/caveats/undefined-count.labs --engine {engine}")).output_of(1);
@@ -56,7 +57,9 @@ fn only_a_step_that_is_always_undefined_gets_a_warning() {
     for behavior in blocked {
         assert_contains(&agents(behavior, "always true").errors, "W0705");
     }
-    for behavior in ["x <- 1; y <- x", "y <- e || e <-- 1", "y = 1 -> y <- x", "x = 0 or y = 0 -> y <- 1"] {
+    for behavior in
+        ["x <- 1; y <- x", "y <- e || e <-- 1", "(y = 1 -> y <- x) ++ y <- 2", "x = 0 or y = 0 -> y <- 1"]
+    {
         agents(behavior, "always true").output_of(0);
     }
     let large = agents("(y <- (y + 1) % 100; Behavior) ++ y <- e", "always true");

@@ -60,14 +60,12 @@ fn the_scope_states_that_init_excludes_instances() {
         assert_eq!(result["verdict"], "proved", "{result}");
         result["scope"]["assumption"].take()
     };
-    let bounded = case("bounded-size.rws");
-    assert_eq!(assumption(&bounded, "-p small"), "initial-state");
-    assert_eq!(assumption(&bounded, "-p small --size 1..3"), Value::Null);
+    assert_eq!(assumption(&case("bounded-size.rws"), "-p small --size 1..3"), Value::Null);
+    let gap =
+        "component P { states a, b; init a; a -> b; } system many P; init #P != 2; invariant t = #b <= #P;";
+    assert_eq!(assumption(gap, "-p t"), "initial-state");
     for engine in ["explicit", "bdd"] {
-        assert_eq!(
-            assumption(&bounded.replace("10", "2"), &format!("-p small --size 1..3 --engine {engine}")),
-            "initial-state"
-        );
+        assert_eq!(assumption(gap, &format!("-p t --size 1..3 --engine {engine}")), "initial-state");
     }
 
     let distinct = |ty: &str| {
@@ -76,7 +74,7 @@ fn the_scope_states_that_init_excludes_instances() {
          init forall p, q in P: p != q => p.id != q.id; invariant t = true;"
         )
     };
-    assert_eq!(assumption(&distinct("0..999"), "-p t"), "initial-state");
+    assert_eq!(result(&distinct("0..999"), "-p t")["unknown"]["reason"], "vacuous");
     assert_eq!(assumption(&distinct("Id"), "-p t"), Value::Null);
 }
 

@@ -35,7 +35,7 @@ const CASES: [[&str; 5]; 19] = [
     [CHOOSE, RECEIVE, "a-s && a-t", "v", "p"],
     [CHOOSE, RECEIVE, "G !(a-s && a-t)", "p", "v"],
     [CHOOSE, RECEIVE, "G (a-s -> X b-r)", "p", "p"],
-    [SEND, "<FALSE> c? []", "G !a-s", "p", "p"],
+    [SEND, "<FALSE> c? [] + <TRUE> *! (FALSE)()[]", "G !a-s", "p", "p"],
     [SUPPLY, GET, "G (a-s == b-r)", "v", "p"],
     [SEND, RECEIVE, "<!f> TRUE", "p", "v"],
     [SEND, RECEIVE, "[f | channel == c] FALSE", "v", "p"],

@@ -8,7 +8,7 @@
 mod engines;
 mod slice;
 mod strategy;
-mod vacuity;
+pub(crate) mod vacuity;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

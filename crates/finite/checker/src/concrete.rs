@@ -81,7 +81,11 @@ pub fn to_result<V>(
     } = finding;
     let search = plural(states, "state") + if by_symmetry { " up to symmetry" } else { "" };
     let status = status?;
-    status.record(&property.name, budget);
+    // The driver withdraws a vacuous proof, so it must not survive the end of the process.
+    let is_vacuous = matches!(status, Status::Proved(_)) && (vacuity.is_some() || property.vacuity.is_some());
+    if !is_vacuous {
+        status.record(&property.name, budget);
+    }
     let status = match status {
         Status::Proved(found) => proof(found, search, &mut details).into(),
         Status::Violated(violation) => trace(violation)?.into(),

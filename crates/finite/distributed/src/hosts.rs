@@ -75,7 +75,16 @@ impl Hosts {
         let mut redacted = String::new();
         for line in line::split_inclusive(text) {
             let content = line.trim_end();
-            let visible = content.find('=').map_or(content.len(), |position| position + 1);
+            let entry = content.split('#').next().unwrap_or_default().trim();
+
+            // A secret whose line is misspelled is still a secret.
+            let is_long = |word: &str| word.chars().count() >= MIN_SECRET;
+            let may_be_secret = mistake(entry).is_some() && content.split_whitespace().any(is_long);
+            let visible = match content.find('=') {
+                _ if may_be_secret && !entry.starts_with("secret =") && !entry.starts_with("secret=") => 0,
+                Some(position) => position + 1,
+                None => content.len(),
+            };
             redacted += &content[..visible];
             redacted += &"*".repeat(content.len() - visible);
             redacted += &line[content.len()..];

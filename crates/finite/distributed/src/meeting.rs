@@ -2,7 +2,7 @@
 //!
 //! Each process opens a [`Channel`] to every other, and both ends send a [`Hello`]. Of the two channels between a
 //! pair, the one opened by the higher-numbered process is kept. A process that rejects the run still waits
-//! for the rest, so that they learn the reason. A connection without the secret is ignored, and cannot end the run.
+//! for the rest, so that they learn the reason. A connection without the secret is ignored.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};

@@ -148,7 +148,8 @@ impl Model for LabsModel {
     }
 
     fn takes_no_step(&self, budget: &Budget) -> bool {
-        paramcheck_driver::has_no_initial_step(self, budget)
+        // A model without actions can only be meant to say something about its initial states.
+        !self.system.actions.is_empty() && paramcheck_driver::has_no_initial_step(self, budget)
     }
 
     fn agents(&self) -> usize {

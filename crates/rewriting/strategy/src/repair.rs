@@ -5,10 +5,11 @@
 //! former, and has the clause engine find the latter again. It proposes no further invariant.
 //!
 //! Nothing here is trusted. The result is only a document, which the caller gives to the checker like any other.
-//! This file replaces proofs in the document, `theory` repairs those about one theory, and `invariants` reads what
-//! they state.
+//! This file replaces proofs in the document, `outline` makes room for the proofs that a changed model needs, `theory`
+//! repairs those about one theory, and `invariants` reads what they state.
 
 mod invariants;
+mod outline;
 mod theory;
 
 use std::cell::RefCell;
@@ -19,8 +20,12 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document, VERSION};
 use paramcheck_rewriting_certificate::data::ranking::Ranking;
+use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_certificate::{ClauseProofs, Subject, visit_clause_proofs};
 use rustc_hash::FxHashMap;
+
+use crate::instances::sizes::searched_sizes;
+use crate::instances::starts::Starts;
 
 /// A part of a document that holds proofs by clauses about one theory.
 enum Place<'a> {
@@ -35,11 +40,31 @@ enum Address {
     Ranking(*const Ranking),
 }
 
+/// Replaces the initial state of `document` if it is none of the model, and another one is found.
+pub fn repair_start(subject: crate::subject::Subject<'_>, document: &mut Document, budget: &Budget) {
+    let protocol = subject.protocol;
+    if Start::read(protocol, document.initial.as_ref(), budget).is_ok() {
+        return;
+    }
+
+    let mut starts = Starts::default();
+    starts.find(subject, searched_sizes(protocol), budget);
+    if let Some(start) = starts.start(protocol) {
+        document.initial = start.state().cloned();
+    }
+}
+
 /// Replaces each proof by clauses in `document` that the checker rejects.
 ///
 /// # Errors
 /// An invariant fails, another part of the document is rejected, or a limit is reached.
-pub fn repair(subject: Subject<'_>, document: &mut Document, budget: &Budget) -> Result<(), Rejection> {
+pub fn repair_proofs(
+    subject: Subject<'_>,
+    document: &mut Document,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    outline::adapt(subject.protocol, document);
+
     let mut all = Vec::new();
     for place in places(document) {
         match place {

@@ -1,6 +1,6 @@
 //! Withdraws the proofs that say nothing about the system, so that `proved` and exit code 0 are never hollow.
 //!
-//! An engine decides only whether a property is true. `waiting ~> served` is true if nobody ever waits, and nearly every
+//! An engine decides only whether a property is true. `waiting ~> served` is true if no component ever waits, and nearly every
 //! invariant is true of a system that never moves. A language reports the first by [`Property::vacuity`], and the second by
 //! [`Model::takes_no_step`]. Either turns the verdict into *unknown*, with the reason and a hint.
 
@@ -23,7 +23,7 @@ const MAX_CHOICES: u64 = 256;
 const MAX_WORK: u64 = 2_000;
 
 /// The test of the proofs about one model.
-pub(super) struct VacuityTest<'a> {
+pub(crate) struct VacuityTest<'a> {
     model: &'a dyn Model,
     /// Whether the user sees the verdict on `deadlock`, which reports a system that cannot move.
     checks_deadlock: bool,
@@ -32,13 +32,13 @@ pub(super) struct VacuityTest<'a> {
 }
 
 impl<'a> VacuityTest<'a> {
-    pub(super) fn new(model: &'a dyn Model, requested: &BTreeSet<PropertyId>) -> Self {
+    pub(crate) fn new(model: &'a dyn Model, requested: &BTreeSet<PropertyId>) -> Self {
         let is_deadlock = |id: &PropertyId| model.properties().get(id.index()).is_some_and(is_deadlock);
         VacuityTest { model, checks_deadlock: requested.iter().any(is_deadlock), takes_no_step: None }
     }
 
     /// Returns a `proved` result, or the unknown one that replaces it.
-    pub(super) fn apply(&mut self, proved: CheckResult, budget: &Budget) -> CheckResult {
+    pub(crate) fn apply(&mut self, proved: CheckResult, budget: &Budget) -> CheckResult {
         let Some(vacuity) = self.vacuity(&proved.property, budget) else { return proved };
         budget.progress.forget(&proved.property.name);
 

@@ -51,7 +51,7 @@ impl ProcessModel {
 
     /// Defines the comparison that a claim stands for, or returns the reason why there is none.
     fn define_comparison(&mut self, claim: &Claim<'_>, position: usize) -> Result<PropertyId, String> {
-        let Some(comparison) = claim.comparison.as_ref().filter(|_| position < MAX_COMPARISONS) else {
+        let (Some(comparison), ..MAX_COMPARISONS) = (&claim.comparison, position) else {
             return Err("this Workbench command is not checked; state its claim with `check`, as in \
                         `check same = P ~~ Q;` or `check ready = P |= <a>tt;`"
                 .to_owned());

@@ -238,7 +238,9 @@ impl Translation for Translated<'_> {
         let names = names.join(", ");
         finding.remarks.push(format!("the property mentions {names}, which no reachable state offers"));
 
-        if check.goal.is_trivial_without(|labels| absent.iter().any(|it| it == labels)) {
+        // `always` may well be meant to say that one of these actions is never offered.
+        let is_temporal = matches!(check.goal, Goal::Ltl(_));
+        if is_temporal && check.goal.is_trivial_without(|labels| absent.iter().any(|it| it == labels)) {
             let hint = "check the steps that should lead there; to claim that an action never occurs, write `always !did ACTION`";
             finding.vacuity = Some(Vacuity::new(format!("no reachable state offers {names}"), hint));
         }

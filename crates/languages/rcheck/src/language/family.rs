@@ -272,6 +272,11 @@ impl Model for Agents {
         defined
     }
 
+    fn takes_no_step(&self, budget: &Budget) -> bool {
+        let budget = &detached(budget);
+        self.target(self.fault(), budget).is_ok_and(|target| target.model.takes_no_step(budget))
+    }
+
     fn engines(&self) -> Vec<&'static str> {
         vec![DIRECT.name]
     }

@@ -38,6 +38,8 @@ impl Search<'_> {
                 let parts: Vec<_> = parts.iter().map(|part| Formula::Atom(State(part.clone()))).collect();
                 self.common_reason(&parts, position)
             }
+            // `G (a -> false)` itself states that `a` never holds.
+            Formula::Atom(State(Term::Implies(_, right))) if matches!(**right, Term::Constant(_)) => None,
             Formula::Atom(State(Term::Implies(left, _))) if is_always => {
                 self.false_premise(Formula::Atom(State(Term::Not(left.clone()))))
             }

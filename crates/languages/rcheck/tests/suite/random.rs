@@ -136,12 +136,13 @@ fn a_large_property_of_few_states_is_not_checked_again() {
 
 #[test]
 fn an_implication_between_conditions_may_be_vacuous() {
-    let specs = "SPEC G (one-n = 1 -> one-n = 0); SPEC G forall k : A . k-n = 1 -> false; SPEC G (one-n > 0 -> one-n = 2)";
+    let specs = "SPEC G (one-n = 1 -> one-n = 0); SPEC G forall k : A . k-n = 1 -> k-n = 2; \
+        SPEC G (one-n > 0 -> one-n = 2); SPEC G (one-n = 1 -> false)";
     let decision =
         decided(&one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", specs), Fairness::None);
     assert_eq!(
-        decision.results.iter().map(|result| !result.remarks.is_empty()).collect::<Vec<_>>(),
-        [true, true, false]
+        decision.results.iter().map(|result| result.vacuity.is_some()).collect::<Vec<_>>(),
+        [true, true, false, false]
     );
 }
 

@@ -1,19 +1,23 @@
 //! Writes the certificate of a result, and checks or repairs a certificate for a model.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_interface::{Certified, CheckResult, Failure, Kind, Property, Repair};
+use paramcheck_interface::{Certified, CheckResult, Failure, Kind, Property, PropertyId, Repair};
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Document, FORMAT, VERSION};
 use paramcheck_rewriting_certificate::{NoClaim, Subject, read_document};
 use paramcheck_rewriting_strategy::fairness::strength;
 use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
+use paramcheck_rewriting_strategy::repair;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
 use paramcheck_text::source::SourceFile;
 use serde_json::error::Category;
 
 use super::conclusion::{Provisional, Support, conclude};
 use super::proofs;
+use super::vacuity::false_premise;
+use super::vacuity::sizes::SizeTest;
 use crate::evidence::Evidence;
 use crate::model::RewritingModel;
 
@@ -72,14 +76,24 @@ pub(crate) fn certify(
         // With infinite types, the checker accepts liveness only by rankings, or if all states are final.
         has_all_runs: true,
     };
-    Ok(Certified::Accepted(Box::new(conclude(model, Provisional::new(result, support), None)?)))
+    let mut result = conclude(model, Provisional::new(result, support), None)?;
+
+    // A certificate shows that its property is true, which it may have become for a trivial reason.
+    if result.scope.assumption.is_some() {
+        SizeTest::default().run(model, SizeRecord::default(), budget).add_to(&mut result);
+    }
+    if result.property.vacuity.is_none() {
+        false_premise(model, PropertyId::new(claim.property), budget).add_to(&mut result);
+    }
+    Ok(Certified::Accepted(Box::new(result)))
 }
 
 /// Recomputes the refutations of a certificate. Only [`certify`] can say that the result proves anything.
 pub(crate) fn repair(model: &RewritingModel, file: &SourceFile, budget: &Budget) -> Result<Repair, Failure> {
     let repaired = with_subject(model, |subject| {
         let mut document = read_document(&file.text)?;
-        paramcheck_rewriting_strategy::repair::repair(subject, &mut document, budget)?;
+        repair::repair_start(model.subject(), &mut document, budget);
+        repair::repair_proofs(subject, &mut document, budget)?;
         Ok(document)
     });
     match repaired {

@@ -542,18 +542,10 @@ impl Call<'_> {
         });
 
         let begin = Instant::now();
-        let mut findings = vec![review.premise.clone()];
         if proved.scope.assumption.is_some() {
-            findings.insert(0, self.sizes.run(model, searched, self.budget));
+            self.sizes.run(model, searched, self.budget).add_to(proved);
         }
-        for Findings { vacuity, warning } in findings {
-            proved.property.vacuity = proved.property.vacuity.take().or(vacuity);
-            if let Some(warning) = warning
-                && proved.warnings.iter().all(|known| known.code != warning.code)
-            {
-                proved.warnings.push(warning);
-            }
-        }
+        review.premise.clone().add_to(proved);
         if model.selected.is_none() {
             proved.elapsed += review.time + begin.elapsed();
         }

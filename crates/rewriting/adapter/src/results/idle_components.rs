@@ -1,6 +1,6 @@
 //! Withdraws a counterexample to `local_deadlock` whose stuck component may only be idle.
 //!
-//! A component without `states` counts as idle while it has its initial values. But an idle server may remember its last
+//! A component counts as idle while it has its initial values, unless its `states` alone say so. But an idle server may remember its last
 //! client, and then wait for an `unfair` request forever. That is no proof, and no bug either. So the verdict is `violated`
 //! only if some counterexample is [beyond doubt](paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock::without_doubts).
 
@@ -43,7 +43,7 @@ pub(super) fn confirmed(
     let value = serde_json::to_value(trace).unwrap_or_default();
     unknown.details.push(Detail::new("potential-counterexample", shown).with_value(value));
 
-    let hint = "if it is only idle there, say so with `final when`, or give its type `states` and start in the idle one; \
+    let hint = "if it is only idle there, say so with `final when`, or make its program counter the only `states` of its type; \
                 otherwise this wait is a bug";
     unknown.advice.push(Advice { text: hint.to_owned(), command: Vec::new() });
     Ok(CheckResult { elapsed, remarks: result.remarks, warnings: result.warnings, ..unknown })

@@ -2,7 +2,7 @@
 //!
 //! | module | reason |
 //! | --- | --- |
-//! | this one | the property asks for nothing, as `waiting ~> served` does if nobody ever waits |
+//! | this one | the property asks for nothing, as `waiting ~> served` does if no component ever waits |
 //! | `sizes`, `pigeonhole` | the large instances have no initial state |
 //! | `steps` | the system never takes a step |
 //!
@@ -14,7 +14,7 @@ pub(crate) mod steps;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Property, PropertyId, Vacuity};
+use paramcheck_interface::{CheckResult, Property, PropertyId, Vacuity};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Response, build, is_same};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::temporal::Atom;
@@ -44,12 +44,24 @@ pub(crate) struct Findings {
     pub(crate) warning: Option<Diagnostic>,
 }
 
+impl Findings {
+    /// Records the findings in a proved result. The first reason stays, and each kind of warning is given once.
+    pub(crate) fn add_to(self, proved: &mut CheckResult) {
+        proved.property.vacuity = proved.property.vacuity.take().or(self.vacuity);
+        if let Some(warning) = self.warning
+            && proved.warnings.iter().all(|known| known.code != warning.code)
+        {
+            proved.warnings.push(warning);
+        }
+    }
+}
+
 /// Returns the reason why a property holds in every system with this architecture, if its text shows one.
 pub(crate) fn by_text(system: &System, goal: &Goal) -> Option<Box<Vacuity>> {
     match goal {
         Goal::Temporal(temporal) if ends_at_once(temporal) => Some(Vacuity::new(
             "every wait ends in the state in which it begins",
-            "to require that `t` holds again and again, write `always eventually t`",
+            "to require that the right side holds again and again, write `always eventually` in place of the left side and `~>`",
         )),
         Goal::Safety(Violation::Condition(error)) if needs_empty_relation(system, error) => {
             Some(Vacuity::new(
@@ -134,12 +146,32 @@ fn start_of_wait(temporal: &Temporal) -> Option<Expr> {
             };
             Some(is_occupied(from))
         }
-        Temporal::Ltl(ltl) => {
-            let Formula::Unary(Unary::Globally, body) = &ltl.formula else { return None };
-            let Formula::Implies(premise, conclusion) = &**body else { return None };
-            if conclusion.contains(&Formula::is_temporal) { weakened(premise) } else { None }
-        }
+        Temporal::Ltl(ltl) => premise_of(&ltl.formula),
         Temporal::LocalDeadlock(_) => None,
+    }
+}
+
+/// Returns a condition without which an LTL formula asks for nothing, if it is a conjunction of responses.
+fn premise_of(formula: &Formula<Atom>) -> Option<Expr> {
+    if let Formula::And(parts) = formula {
+        return Some(build::any(parts.iter().map(premise_of).collect::<Option<Vec<_>>>()?));
+    }
+
+    let Formula::Unary(Unary::Globally, body) = formula else { return None };
+    match &**body {
+        Formula::Implies(premise, conclusion) if conclusion.contains(&Formula::is_temporal) => {
+            weakened(premise)
+        }
+        Formula::Or(parts) if body.contains(&Formula::is_temporal) => {
+            let mut premises = Vec::new();
+            for part in parts {
+                if let Formula::Not(premise) = part {
+                    premises.extend(weakened(premise));
+                }
+            }
+            (!premises.is_empty()).then(|| build::all(premises))
+        }
+        _ => None,
     }
 }
 

@@ -54,7 +54,7 @@ impl Start {
     ///
     /// # Errors
     /// The state is missing or is not initial, or the budget is exhausted.
-    pub(crate) fn read(
+    pub fn read(
         protocol: &Protocol,
         written: Option<&InitialState>,
         budget: &Budget,

@@ -104,9 +104,9 @@ impl LocalDeadlock {
         for watched in &self.types {
             for valuation in watched.valuations(protocol) {
                 let state = valuation.iter().find(|(id, _)| protocol.is_state(*id)).map(|(_, value)| *value);
-                // Without a `state`, the valuation may not show whether the component is idle. So both conditions apply.
+                // If the valuation does not show whether the component is idle, both conditions apply.
                 let is_idle = state.is_some_and(|it| initial_states(protocol, watched.ty).contains(&it));
-                if !watched.has_states(protocol)
+                if !watched.is_idle_by_state(protocol)
                     || self.continuation_for(watched.ty, is_idle) == watched.continuation
                 {
                     let property = watched.case(protocol, &valuation);
@@ -131,30 +131,25 @@ impl LocalDeadlock {
 
     /// Returns the weaker property whose violations are certain to be stuck components, unless that is this one.
     ///
-    /// A component without `states` may be idle although it lacks its initial values, since it can remember something.
-    /// Its program counter, if it has one, is among its enumerations. So it is certain to be busy only if all of these
-    /// have left their initial values.
+    /// A component may be idle although it lacks its initial values, since it can remember something. So it is certain
+    /// to be busy only if it has left its initial states or, without `states`, if each of its possible
+    /// [program counters](Watched::counters) has left its initial values.
     pub fn without_doubts(&self, protocol: &Protocol) -> Option<LocalDeadlock> {
         let mut certain = self.clone();
         let mut has_doubts = false;
         for watched in &mut certain.types {
-            if watched.continuation == Continuation::Any || watched.has_states(protocol) {
+            let is_exact = watched.is_idle_by_state(protocol) || watched.sole_counter(protocol).is_some();
+            if watched.continuation == Continuation::Any || is_exact {
                 continue;
             }
 
-            let is_counter = |id: &VariableId| {
-                matches!(protocol.variables[*id].ty.domain, Domain::Enumeration(_))
-                    && protocol.operand_names(*id).len() == 1
-            };
-            let counters = watched.variables.iter().copied().filter(is_counter).collect_vec();
-            if counters.len() == 1 && watched.variables.len() == 1 {
-                continue;
-            }
-
-            let mut reasons = vec![watched.may_stop.clone(), truth(counters.is_empty())];
-            for (&id, brackets) in counters.iter().cartesian_product(brackets(protocol, watched.ty)) {
-                let (id, initial) = start(protocol, id, brackets);
-                reasons.push(watched.has_initial_value(protocol, id, initial));
+            let mut reasons = vec![watched.may_stop.clone()];
+            if let Some(is_initial) = watched.is_in_initial_state(protocol) {
+                reasons.push(is_initial);
+            } else {
+                let counters = watched.counters(protocol);
+                reasons.push(truth(counters.is_empty()));
+                reasons.extend(counters.into_iter().map(|id| watched.may_be_initial(protocol, id)));
             }
             watched.may_stop = any(reasons);
             has_doubts = true;
@@ -324,26 +319,68 @@ impl Watched {
 
     /// Returns the condition that the component is idle, so that it may wait for an `unfair` step such as a request.
     pub fn is_idle(&self, protocol: &Protocol) -> Expr {
-        match &protocol.states[self.ty] {
-            Some(states) if self.has_states(protocol) => {
-                let initial = initial_states(protocol, self.ty);
-                any(initial.iter().map(|value| self.has_value(protocol, states.variable, *value)))
-            }
-            _ => self.is_as_initially.clone(),
+        if let Some(is_initial) = self.is_in_initial_state(protocol) {
+            let counters = self.counters(protocol).into_iter().map(|id| self.may_be_initial(protocol, id));
+            all([is_initial].into_iter().chain(counters))
+        } else if let Some(counter) = self.sole_counter(protocol) {
+            self.may_be_initial(protocol, counter)
+        } else {
+            self.is_as_initially.clone()
         }
+    }
+
+    /// Whether the `state` alone says if the component is idle.
+    fn is_idle_by_state(&self, protocol: &Protocol) -> bool {
+        self.has_states(protocol) && self.counters(protocol).is_empty()
+    }
+
+    /// Returns the condition that the component is in an initial state, if it [has states](Watched::has_states).
+    fn is_in_initial_state(&self, protocol: &Protocol) -> Option<Expr> {
+        if !self.has_states(protocol) {
+            return None;
+        }
+        let states = protocol.states[self.ty].as_ref()?;
+        let initial = initial_states(protocol, self.ty);
+        Some(any(initial.iter().map(|value| self.has_value(protocol, states.variable, *value))))
+    }
+
+    /// Returns the variables, other than `state`, that may be a program counter: the enumerations that a guard reads.
+    fn counters(&self, protocol: &Protocol) -> Vec<VariableId> {
+        let mut counters = self.variables.clone();
+        counters.retain(|&id| {
+            matches!(protocol.variables[id].ty.domain, Domain::Enumeration(_))
+                && !protocol.is_state(id)
+                && protocol.operand_names(id).len() == 1
+                && protocol.bodies().any(|body| body.guard.mentions(|other| other == id))
+        });
+        counters
+    }
+
+    /// Returns the only variable if it is a program counter with listed initial values. It then stands for `states`.
+    fn sole_counter(&self, protocol: &Protocol) -> Option<VariableId> {
+        let &[id] = &self.variables[..] else { return None };
+        let is_listed = |brackets| matches!(start(protocol, id, brackets).1, Initial::OneOf(_));
+        (self.counters(protocol) == [id] && brackets(protocol, self.ty).into_iter().all(is_listed))
+            .then_some(id)
+    }
+
+    /// Returns the condition that a variable has a value that its declaration or the brackets of some atom allow.
+    fn may_be_initial(&self, protocol: &Protocol, id: VariableId) -> Expr {
+        let starts = brackets(protocol, self.ty).into_iter().map(|brackets| start(protocol, id, brackets));
+        any(starts.dedup().map(|(id, initial)| self.has_initial_value(protocol, id, initial)))
     }
 
     /// Returns the description of the same type in which no `unfair` step counts, and a component may stop while it is
     /// idle. There is none if this one implies it.
     fn without_unfair(&self, protocol: &Protocol) -> Option<Watched> {
         let can_wait = match &protocol.states[self.ty] {
-            Some(states) if self.has_states(protocol) => {
+            Some(states) if self.is_idle_by_state(protocol) => {
                 let initial = initial_states(protocol, self.ty);
                 self.unfinished_values(protocol, states.variable)?
                     .iter()
                     .any(|value| !initial.contains(value))
             }
-            _ => !is(&self.is_as_initially, true),
+            _ => !is(&self.is_idle(protocol), true),
         };
         if !can_wait || !protocol.fairness.strengths().contains(&Strength::Unfair) {
             return None;
@@ -513,7 +550,8 @@ impl Watched {
             if protocol.is_state(id) { value } else { format!("{} == {value}", variable.name) }
         });
         let type_name = &protocol.architecture.types[self.ty].name;
-        let may_be_idle = self.continuation == Continuation::WithoutUnfair && !self.has_states(protocol);
+        let may_be_idle =
+            self.continuation == Continuation::WithoutUnfair && !self.is_idle_by_state(protocol);
         let may_stop_there = self.is_resource || protocol.termination.is_some() || may_be_idle;
         let mut text = match equations.join(" & ") {
             equations if equations.is_empty() => {

@@ -363,16 +363,26 @@ impl Cube {
     /// The inverse of [`Cube::export`].
     pub(crate) fn import(theory: &Theory, cube: &logic::Cube) -> Cube {
         let mut packed = Cube { sorts: cube.sorts[..].into(), literals: Vec::new() };
-        let element = |name| logic::position(name) as Element;
         for (atom, values) in &cube.literals {
-            let listed = values.names.iter().fold(values.mask, |mask, name| mask | target(element(*name)));
-            let place = Place::new(theory, atom.field, atom.arguments.iter().copied().map(element));
-            packed.restrict(
-                theory,
-                Literal { place, mask: if values.is_complement { !listed } else { listed } },
-            );
+            packed.restrict(theory, Literal::import(theory, atom, values));
         }
         packed
+    }
+
+    /// Like [`Cube::import`], for a cube whose literals may contradict each other.
+    pub(crate) fn import_unless_empty(theory: &Theory, cube: &logic::Cube) -> Option<Cube> {
+        let mut packed = Cube { sorts: cube.sorts[..].into(), literals: Vec::new() };
+        let mut literals = cube.literals.iter().map(|(atom, values)| Literal::import(theory, atom, values));
+        literals.all(|literal| packed.restrict(theory, literal)).then_some(packed)
+    }
+}
+
+impl Literal {
+    fn import(theory: &Theory, atom: &Atom, values: &Values) -> Literal {
+        let element = |name| logic::position(name) as Element;
+        let listed = values.names.iter().fold(values.mask, |mask, name| mask | target(element(*name)));
+        let place = Place::new(theory, atom.field, atom.arguments.iter().copied().map(element));
+        Literal { place, mask: if values.is_complement { !listed } else { listed } }
     }
 }
 

@@ -279,7 +279,8 @@ impl<'a> Search<'a> {
 
     /// Adds a clause that has been proved elsewhere.
     pub(crate) fn assume(&mut self, cube: &logic::Cube) {
-        let id = self.add(Role::Invariant, Cube::import(&self.theory, cube));
+        let Some(cube) = Cube::import_unless_empty(&self.theory, cube) else { return };
+        let id = self.add(Role::Invariant, cube);
         self.clauses[id].is_proved = true;
         self.live.push(id);
     }

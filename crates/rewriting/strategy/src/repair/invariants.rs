@@ -62,10 +62,17 @@ impl Invariants {
         let accepted: Vec<Formula> =
             self.accepted.clauses.iter().map(|cube| self.theory.clause(cube)).collect();
         for formula in formulas {
-            if !accepted.contains(&formula) && !self.open.contains(&formula) {
-                self.open.push(formula);
+            if !accepted.contains(&formula) {
+                self.add_formula(formula);
             }
         }
         Ok(())
+    }
+
+    /// Adds an invariant that needs a proof, unless it is listed.
+    pub(super) fn add_formula(&mut self, formula: Formula) {
+        if !self.open.contains(&formula) {
+            self.open.push(formula);
+        }
     }
 }

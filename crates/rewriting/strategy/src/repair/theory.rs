@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_certificate::ClauseProofs;
 use paramcheck_rewriting_certificate::check::Rejection;
-use paramcheck_rewriting_certificate::check::clauses::Invariant;
+use paramcheck_rewriting_certificate::check::clauses::{Invariant, read_lemmas};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_clauses::induction::{Impasse, Moment};
 use paramcheck_rewriting_clauses::print::Printer;
@@ -51,18 +51,24 @@ struct Kept<'a> {
 }
 
 /// Returns valid proofs in place of `proofs`. If their own invariants do not suffice, it adds those of `all` proofs
-/// of the document: the proof of `fault` may exclude states that an earlier lowering assumed away.
+/// of the document: the proof of `fault` may exclude states that an earlier lowering assumed away. It also adds those
+/// that the model declares, since a stored lemma lists the values of a type, and so does not survive a new one.
 pub(super) fn repair(
     proofs: ClauseProofs<'_>,
     all: &[ClauseCertificate],
     budget: &Budget,
 ) -> Result<Vec<ClauseCertificate>, Rejection> {
-    let problem = Problem::new(proofs, budget)?;
-    let model = &problem.translation.theory;
+    let mut problem = Problem::new(proofs, budget)?;
     let kept = problem.kept(budget)?;
     if kept.proofs.iter().all(Option::is_some) {
         return Ok(kept.completed(Vec::new()));
     }
+
+    // The engine expects the thresholds of each lemma in the theory of the model. An unreadable one is reported below.
+    for induction in all.iter().filter_map(|certificate| certificate.induction.as_ref()) {
+        let _ = read_lemmas(&mut problem.translation.theory, induction, budget);
+    }
+    let model = &problem.translation.theory;
 
     let has_deadlock = problem.goals.iter().any(|goal| goal.states.is_deadlock);
     let lemmas = if has_deadlock { Lemmas::Inductive } else { Lemmas::All };
@@ -79,6 +85,11 @@ pub(super) fn repair(
     for certificate in all {
         // A proof about a variant of the model may name fields that this theory lacks.
         let _ = invariants.add(model, certificate, Lemmas::All, budget);
+    }
+    if own > 0 {
+        for Claim { property, .. } in &problem.declared {
+            invariants.add_formula(property.goal.condition.negated());
+        }
     }
     budget.check()?;
     if invariants.open.len() > own
@@ -174,7 +185,9 @@ impl<'a> Problem<'a> {
         prover.assume(invariants.theory.clone(), invariants.accepted.clone(), starts);
 
         // The input may be anything, so a rejected result need not be a bug.
-        let searched = prover.advance_jointly(budget).map_err(|bug| Rejection::Clauses(bug.to_string()))?;
+        let Ok(searched) = prover.advance_jointly(budget) else {
+            return Err(Rejection::Clauses("no valid proof was found from its invariants".to_owned()));
+        };
         budget.check()?;
         for position in wanted.clone() {
             if !matches!(searched.outcomes.outcomes[position], Outcome::Proved(_)) {
@@ -197,7 +210,7 @@ impl<'a> Problem<'a> {
                 Moment::Error => {}
             }
         }
-        format!("its invariants do not suffice for `{name}`")
+        format!("its invariants do not suffice for \"{name}\"")
     }
 
     /// Names a stored invariant as the model does, or else quotes it.
@@ -210,7 +223,7 @@ impl<'a> Problem<'a> {
                 return format!("the invariant `{name}`");
             }
         }
-        format!("the inferred invariant `{}`", Printer::new(&self.translation, theory).lemma(formula))
+        format!("the invariant `{}`", Printer::new(&self.translation, theory).lemma(formula))
     }
 }
 

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
 use paramcheck_driver::{Plan, check_all, language_of, load, replay_on, select, with_simulator};
-use paramcheck_interface::{Fairness, Options, Schedule, Settings, Trace, Truth, Verdict};
+use paramcheck_interface::{
+    CheckResult, Fairness, Options, Reason, Schedule, Settings, Status, Trace, Truth,
+};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::source::SourceFile;
@@ -34,6 +36,15 @@ fn all_settings() -> Vec<Settings> {
     fair.chain([Settings { schedule: Schedule::RoundRobin, ..Settings::default() }]).collect()
 }
 
+/// Whether the property holds, if only vacuously.
+fn is_true(result: &CheckResult) -> bool {
+    match &result.status {
+        Status::Proved { .. } => true,
+        Status::Unknown { unknown } => unknown.reason == Reason::Vacuous,
+        Status::Violated { .. } => false,
+    }
+}
+
 /// Compares the results of one model, unless it is invalid. `seed` selects the random runs.
 fn compare(name: &str, text: &str, settings: &Settings, seed: u64, tally: &mut Tally) {
     let budget = &Budget::unlimited();
@@ -54,7 +65,7 @@ fn compare(name: &str, text: &str, settings: &Settings, seed: u64, tally: &mut T
                 "{context}"
             );
             tally.replayed += 1;
-        } else if result.verdict() == Verdict::Proved {
+        } else if is_true(&result) {
             let mut random = Random::new(seed);
             with_simulator(&*model, budget, |simulator| {
                 for _ in 0..12 {

@@ -1,7 +1,7 @@
 //! Finds the `init` conditions that require distinct values of a finite type, and so limit the number of components.
 //!
 //! With `var id: 0..255`, the condition `forall p, q in Node: p != q => p.id != q.id` leaves no initial state for 257 nodes.
-//! A SAT solver cannot show that in reasonable time. But the condition is false for two *twins*: distinct components that
+//! A SAT solver cannot show that in reasonable time. But the condition is false for a *look-alike pair*: distinct components that
 //! agree on all their finite variables. So there is at most one component for each valuation of these variables.
 
 use std::collections::BTreeMap;
@@ -32,9 +32,9 @@ pub(super) fn limits(protocol: &Protocol) -> Vec<Limit> {
             if let ExprKind::Quantified(Quantifier::Forall, second, body) = &inner.kind
                 && second.ty == first.ty
             {
-                let mut twins = Twins { names: [first, second], compared: BTreeMap::new() };
-                if twins.value(body) == Some(false) {
-                    let count = twins.compared.into_values().fold(1, u64::saturating_mul);
+                let mut pair = Pair { names: [first, second], compared: BTreeMap::new() };
+                if pair.value(body) == Some(false) {
+                    let count = pair.compared.into_values().fold(1, u64::saturating_mul);
                     limits.push(Limit { ty, count, span: condition.span });
                 }
             }
@@ -43,14 +43,14 @@ pub(super) fn limits(protocol: &Protocol) -> Vec<Limit> {
     limits
 }
 
-struct Twins<'a> {
+struct Pair<'a> {
     names: [&'a Local; 2],
-    /// The variables on which the twins have been assumed to agree, each with its number of values.
+    /// The variables on which the two have been assumed to agree, each with its number of values.
     compared: BTreeMap<VariableId, u64>,
 }
 
-impl Twins<'_> {
-    /// Returns the value of a condition for twins, if that determines it.
+impl Pair<'_> {
+    /// Returns the value of a condition for such a pair, if that determines it.
     fn value(&mut self, condition: &Expr) -> Option<bool> {
         match &condition.kind {
             ExprKind::Constant(value) => Some(*value != 0),

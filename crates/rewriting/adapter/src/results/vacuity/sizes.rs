@@ -9,9 +9,9 @@ use paramcheck_interface::{Selection, Vacuity};
 use paramcheck_rewriting_certificate::premise::initial_part;
 use paramcheck_rewriting_protocol::codes::VACUOUS_INSTANCE;
 use paramcheck_rewriting_protocol::instance::NotBuilt;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::sizes::{may_exceed, tree_with_at_least};
+use paramcheck_rewriting_strategy::instances::sizes::{largest_size, may_exceed, tree_with_at_least};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
 use paramcheck_rewriting_strategy::subject::Subject;
@@ -31,7 +31,7 @@ const PROBE_WORK: u64 = 2_000;
 /// The further sizes for an `init` that counts components, and so may compare their number with a large constant.
 const COUNTED_SIZES: [usize; 3] = [129, 257, 1_000];
 
-/// A type counts as able to exceed any limit if the rules create this many of its components.
+/// A type counts as able to exceed any limit if the rules are recursive, and create this many of its components.
 const MANY: u64 = 64;
 
 /// The knowledge about the initial states of one model, which all its proofs share.
@@ -48,15 +48,20 @@ impl SizeTest {
     /// Tests the scope of a proof, of which some instances may lack an initial state. `searched` are those that its engine
     /// has seen.
     pub(crate) fn run(&mut self, model: &RewritingModel, searched: SizeRecord, budget: &Budget) -> Findings {
-        let probed = self.probed.get_or_insert_with(|| probe(model, &mut self.record, budget)).clone();
-
-        // With `init x > 5`, it is the bound on `x` that leaves an instance without an initial state.
-        if probed.vacuity.is_some() || model.protocol.may_start_beyond_bounds() {
+        let protocol = &independent_of_bounds(&model.protocol);
+        let subject = Subject { protocol, ..model.subject() };
+        let probed =
+            self.probed.get_or_insert_with(|| probe(model, subject, &mut self.record, budget)).clone();
+        if probed.vacuity.is_some() {
             return probed;
         }
+
         if self.limit.is_none() {
-            self.record.merge(searched);
-            self.limit = self.record.find_limit(model.subject(), budget);
+            // A search may have missed an initial state because of its bounds.
+            if !model.protocol.may_start_beyond_bounds() {
+                self.record.merge(searched);
+            }
+            self.limit = self.record.find_limit(subject, budget);
         }
 
         let vacuity = self.limit.as_ref().map(|tree| {
@@ -70,26 +75,39 @@ impl SizeTest {
     }
 }
 
+/// Returns the [part](initial_part) of a protocol that decides about initial states, without the conditions that the bounds
+/// could make false. With `init x > 5`, it may be only the bound on `x` that leaves an instance without an initial state.
+fn independent_of_bounds(protocol: &Protocol) -> Protocol {
+    let mut part = initial_part(protocol);
+    if protocol.may_start_beyond_bounds() {
+        let mut conditions = part.initial.split_off(protocol.parameters.conditions);
+        conditions.retain(|condition| {
+            !condition.contains(&|inner| protocol.is_value_sort(&inner.ty))
+                && !protocol.reads_free_parameter(condition)
+        });
+        part.initial.extend(conditions);
+    }
+    part
+}
+
 /// Examines the instances beyond those that a search has seen, unless instances are selected.
-fn probe(model: &RewritingModel, record: &mut SizeRecord, budget: &Budget) -> Findings {
+fn probe(model: &RewritingModel, subject: Subject<'_>, record: &mut SizeRecord, budget: &Budget) -> Findings {
     if model.selected.is_some() || model.dialect.is_imported {
         return Findings::default();
     }
     if let Some(limit) = limits(&model.protocol).into_iter().find(|limit| is_exceeded(model, limit)) {
         return too_few_values(model, &limit);
     }
-    if model.protocol.may_start_beyond_bounds() {
+
+    let conditions = &subject.protocol.initial[subject.protocol.parameters.conditions..];
+    if conditions.is_empty() && model.protocol.may_start_beyond_bounds() {
         return Findings::default();
     }
-
-    let conditions = &model.protocol.initial[model.protocol.parameters.conditions..];
     let is_count =
         |part: &Expr| matches!(part.kind, ExprKind::Size(_) | ExprKind::Sum(..) | ExprKind::Count(_));
     let counting = conditions.iter().find(|condition| condition.contains(&is_count));
     let further = if counting.is_some() { &COUNTED_SIZES[..] } else { &[] };
 
-    let protocol = &initial_part(&model.protocol);
-    let subject = Subject { protocol, ..model.subject() };
     let mut starts = Starts::default();
     for &size in PROBED_SIZES.iter().chain(further) {
         let budget = &budget.with_work(PROBE_WORK);
@@ -99,8 +117,7 @@ fn probe(model: &RewritingModel, record: &mut SizeRecord, budget: &Budget) -> Fi
         };
 
         // Running out of work shows nothing, and larger instances are harder still.
-        let is_too_hard = starts.probe(subject, &instance.net, budget) == Err(NotBuilt::Stopped(Stop::Work));
-        if is_too_hard || !starts.vacuous.is_empty() {
+        if starts.probe(subject, &instance.net, budget) == Err(NotBuilt::Stopped(Stop::Work)) {
             break;
         }
     }
@@ -121,7 +138,8 @@ fn probe(model: &RewritingModel, record: &mut SizeRecord, budget: &Budget) -> Fi
 fn is_exceeded(model: &RewritingModel, limit: &Limit) -> bool {
     let system = &model.core.system;
     let mut required = vec![0; system.types.len()];
-    required[limit.ty.index()] = limit.count.min(MANY) as usize + 1;
+    let most = largest_size(&system.without_bounds()).map_or(MANY, |largest| largest as u64);
+    required[limit.ty.index()] = limit.count.min(most) as usize + 1;
     may_exceed(&model.protocol, limit.ty, limit.count) && tree_with_at_least(system, &required).is_some()
 }
 

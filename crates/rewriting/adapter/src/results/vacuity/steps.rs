@@ -32,12 +32,14 @@ pub(crate) fn takes_no_step(model: &RewritingModel, budget: &Budget) -> bool {
     } else {
         build::not(build::condition(ExprKind::Deadlock))
     };
+    // A step beyond the bounds is still a step of the model.
+    let can_move = build::any([can_move].into_iter().chain(protocol.value_sorts.cut.clone()));
     let tuning = Tuning { sweep_states: Some(STATES), ..Tuning::default() };
     are_unreachable(model, vec![can_move], &tuning, &budget.with_work(PROOF_WORK)) == [true]
 }
 
 /// Whether a step is enabled in the first state of a small instance. That settles the question for almost every model. It
-/// is also true if even that takes too much work, since a proof would take more.
+/// is also true if even the first instance takes too much work, since a proof would take more.
 fn starts_with_step(model: &RewritingModel, budget: &Budget) -> bool {
     let budget = &budget.with_work(TEST_WORK);
     let subject = model.subject();
@@ -47,6 +49,7 @@ fn starts_with_step(model: &RewritingModel, budget: &Budget) -> bool {
         None => Enumeration::new(subject.architecture(), searched_sizes(subject.protocol), signature),
     };
 
+    let mut has_tested = false;
     for _ in 0..TESTED_INSTANCES {
         let Ok(Some(net)) = instances.next(budget) else { break };
         let Ok(instance) = subject.represented(&net, None, budget) else { break };
@@ -56,6 +59,7 @@ fn starts_with_step(model: &RewritingModel, budget: &Budget) -> bool {
         {
             return true;
         }
+        has_tested |= budget.check().is_ok();
     }
-    budget.check().is_err()
+    !has_tested && budget.check().is_err()
 }

@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_certificate::premise::initial_part;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
@@ -27,7 +26,10 @@ const TOTAL_WORK: u64 = 20_000;
 const MAX_ADDED: usize = 10;
 
 /// The factors by which one type may have to outnumber the others.
-const FACTORS: [usize; 2] = [2, 4];
+const FACTORS: [usize; 3] = [2, 4, 16];
+
+/// The maximum [effort](effort_for) for an instance with several types.
+const MAX_EFFORT: usize = 500_000;
 
 /// The maximum number of instances for which larger ones are tried.
 const MAX_EXCUSED: usize = 8;
@@ -37,6 +39,15 @@ const MAX_EXCUSED: usize = 8;
 pub struct SizeRecord {
     started: BTreeSet<Counts>,
     vacuous: BTreeMap<Counts, RewritingTree>,
+}
+
+/// The result of the search for a larger instance with an initial state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Larger {
+    Found,
+    NotFound,
+    /// The candidates are too large to try, so their lack shows nothing.
+    OutOfReach,
 }
 
 impl SizeRecord {
@@ -54,12 +65,9 @@ impl SizeRecord {
         self.vacuous.extend(other.vacuous);
     }
 
-    /// Returns an instance without an initial state, such that no larger one has been found to have one.
+    /// Returns an instance without an initial state, such that no larger one has been found to have one. `subject`
+    /// needs only the conditions on initial states.
     pub fn find_limit(&mut self, subject: Subject<'_>, budget: &Budget) -> Option<RewritingTree> {
-        self.unexcused().next()?;
-        let protocol = &initial_part(subject.protocol);
-        let subject = Subject { protocol, ..subject };
-
         for _ in 0..MAX_EXCUSED {
             let (smallest, tree) = self.unexcused().min_by_key(|(counts, _)| counts.iter().sum::<usize>())?;
             let (smallest, tree) = (smallest.clone(), tree.clone());
@@ -68,10 +76,13 @@ impl SizeRecord {
             let open = self.unexcused().map(|(counts, _)| counts.clone());
             let largest =
                 open.reduce(|left, right| left.into_iter().zip(right).map(|(a, b)| a.max(b)).collect())?;
-            let is_excused =
-                [largest, smallest].iter().dedup().any(|counts| self.find_larger(subject, counts, budget));
-            if !is_excused {
-                return Some(tree);
+            if largest != smallest && self.find_larger(subject, &largest, budget) == Larger::Found {
+                continue;
+            }
+            match self.find_larger(subject, &smallest, budget) {
+                Larger::Found => {}
+                Larger::NotFound => return Some(tree),
+                Larger::OutOfReach => return None,
             }
         }
         None
@@ -84,11 +95,16 @@ impl SizeRecord {
             .filter(|(counts, _)| !self.started.iter().any(|started| is_within(counts, started)))
     }
 
-    /// Searches for an instance with an initial state and at least these `counts`. Returns whether there is one.
-    fn find_larger(&mut self, subject: Subject<'_>, counts: &Counts, budget: &Budget) -> bool {
+    /// Searches for an instance with an initial state and at least these `counts`.
+    fn find_larger(&mut self, subject: Subject<'_>, counts: &Counts, budget: &Budget) -> Larger {
         let system = subject.architecture();
         let budget = &budget.with_work(TOTAL_WORK);
-        let trees = larger_sizes(counts).into_iter().filter_map(|wanted| tree_with_at_least(system, &wanted));
+        let sizes = larger_sizes(counts);
+        let has_several_types = counts.iter().filter(|count| **count > 0).count() > 1;
+        if has_several_types && sizes.iter().any(|wanted| effort_for(wanted) > MAX_EFFORT) {
+            return Larger::OutOfReach;
+        }
+        let trees = sizes.into_iter().filter_map(|wanted| tree_with_at_least(system, &wanted));
 
         for tree in trees.unique() {
             let Ok(net) = try_unfold(system, &tree, MAX_TRANSITIONS, budget) else { break };
@@ -96,13 +112,18 @@ impl SizeRecord {
             let probed = budget.bounded(PROBE_WORK, |budget| starts.probe(subject, &net, budget));
             if probed.is_ok() && starts.smallest_nonvacuous.is_some() {
                 self.add_started(system, &tree);
-                return true;
+                return Larger::Found;
             } else if budget.check().is_err() {
                 break;
             }
         }
-        false
+        Larger::NotFound
     }
+}
+
+/// Estimates the work to build an instance with these `counts`: a round for each component, over all smaller counts.
+fn effort_for(counts: &Counts) -> usize {
+    counts.iter().fold(counts.iter().sum(), |effort, count| effort.saturating_mul(count + 1))
 }
 
 /// Returns the number of components of each type. The values of unbounded types do not count.
@@ -114,7 +135,7 @@ fn component_counts(system: &System, tree: &RewritingTree) -> Counts {
     counts
 }
 
-/// Returns sizes from `counts` on that an `init` is likely to allow. The rules need not have an instance for each.
+/// Returns sizes from `counts` on that an `init` is likely to allow, the smallest first. The rules need not have an instance for each.
 fn larger_sizes(counts: &Counts) -> Vec<Counts> {
     let present = counts.iter().positions(|count| *count > 0).collect_vec();
     let greatest = counts.iter().copied().max().unwrap_or(0);
@@ -127,12 +148,14 @@ fn larger_sizes(counts: &Counts) -> Vec<Counts> {
     };
 
     let mut sizes = vec![with(&present, &|_| greatest)];
-    for (&ty, factor) in present.iter().cartesian_product([1].into_iter().chain(FACTORS)) {
-        sizes.push(with(&[ty], &|_| factor * greatest));
+    if present.len() > 1 {
+        for (&ty, factor) in present.iter().cartesian_product([1].into_iter().chain(FACTORS)) {
+            sizes.push(with(&[ty], &|_| factor * greatest));
+        }
     }
     for added in 1..=MAX_ADDED {
         sizes.extend(present.iter().map(|&ty| with(&[ty], &|count| count + added)));
         sizes.push(with(&present, &|count| count + added));
     }
-    sizes.into_iter().unique().collect()
+    sizes.into_iter().unique().sorted_by_key(|counts| counts.iter().sum::<usize>()).collect()
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Options, Selection, Verdict};
+use paramcheck_interface::{Options, Reason, Selection, Status, Verdict};
 use paramcheck_rewriting_automata::direct::live::LivenessOutcome;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
 use paramcheck_rewriting_certificate::check::live::LivenessClaim;
@@ -241,6 +241,17 @@ pub(super) fn compare_instances(case: &Case) -> Vec<Verdict> {
         let result = decide(&mut *instance, &[NAME], &Options::default(), budget).unwrap().remove(0);
 
         let verdict = if expected.is_empty() { Verdict::Proved } else { Verdict::Violated };
+        if let Status::Unknown { unknown } = &result.status {
+            // The definition is met, but says nothing if the system never moves, or if waiting looks like idling.
+            let is_withdrawn =
+                unknown.reason == Reason::Vacuous || unknown.text.contains("unless an `unfair` step");
+            assert!(
+                expected.is_empty() && is_withdrawn,
+                "in {term}, with {expected:?} stuck: {}",
+                unknown.text
+            );
+            continue;
+        }
         assert_eq!(result.verdict(), verdict, "in {term}, the stuck components are {expected:?}");
         if let Some(trace) = result.trace() {
             let listed = trace.stuck.as_ref().unwrap().agents.iter().cloned().collect();
