@@ -12,7 +12,7 @@ use paramcheck_rewriting_logic::theory::StepId;
 use paramcheck_rewriting_strategy::views::TheoryView;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
-use paramcheck_rewriting_translation::theory::{Approximations, NoTheory};
+use paramcheck_rewriting_translation::theory::{Approximations, MAX_SYMBOLS, NoTheory};
 use paramcheck_text::counts::plural;
 use paramcheck_text::reading::excerpt;
 
@@ -56,6 +56,10 @@ pub(crate) fn add_obstacle(
     }
     remarks.extend(false_lemmas(claims, &found.outcomes));
     remarks.extend(approximations(model, &translation.approximated));
+    remarks.extend(translation.omitted().map(|variable| {
+        let variable = words::variable(translation.protocol, variable);
+        format!("for all sizes, the prover ignores {variable}, whose type has more than {MAX_SYMBOLS} values")
+    }));
 
     match found.best_diagnosis(position) {
         // The prover may be stuck on a fact as plain as `0 + 0 == 0`, and then no lemma helps.

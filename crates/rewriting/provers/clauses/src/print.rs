@@ -5,6 +5,7 @@
 mod comparisons;
 mod counts;
 mod decoding;
+mod digits;
 mod numbers;
 mod optional;
 mod splits;
@@ -544,14 +545,16 @@ impl<'a> Printer<'a> {
     /// Writes clauses as invariants. Those with the same premises become one.
     pub fn invariants<'c>(&self, clauses: impl IntoIterator<Item = &'c Cube>) -> Vec<String> {
         let mut groups = indexmap::IndexMap::<String, Vec<String>>::new();
-        for Simplified { cube, comparisons, places } in
-            &simplify(self.theory, &clauses.into_iter().collect_vec())
-        {
-            let Presence { tests, rest } = self.presence(cube, places);
+        let clauses = simplify(self.theory, &clauses.into_iter().collect_vec());
+        for Simplified { cube, comparisons, places } in &clauses {
+            let Presence { tests, mut rest } = self.presence(cube, places);
             let printer = Printer { present: &tests, ..*self };
             let names = printer.names(cube, &[], 0);
             let width = cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count();
+            let similar = clauses.iter().filter(|other| other.comparisons == *comparisons);
+            let digits = printer.take_digits(&mut rest, similar.map(|other| &other.cube), &names);
             let mut conjuncts = printer.conjuncts(&rest, &names, 0, width);
+            conjuncts.extend(digits);
 
             if let Some((last, others)) = comparisons.split_last() {
                 conjuncts.extend(others.iter().map(|compared| printer.comparison(compared, &names)));
@@ -603,6 +606,7 @@ impl<'a> Printer<'a> {
         groups
             .iter()
             .map(|(head, all)| {
+                let all = all.iter().unique().collect_vec();
                 format!("{head}{}", all.iter().map(|text| conjunct(text, all.len() == 1)).format(" & "))
             })
             .collect()

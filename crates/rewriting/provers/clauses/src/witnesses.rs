@@ -11,7 +11,7 @@ use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Ran
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_rules::error::structure::Relation;
-use paramcheck_rewriting_translation::theory::{Source, Translation};
+use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::cube::{Cube, bits, is_static};
 use crate::effort::Effort;
@@ -263,13 +263,11 @@ pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
 
     let flag = |port| {
         let tests = variables.iter().filter_map(|&(field, sort, all)| {
-            let Source { variable, values, .. } = &sources[&field];
+            let source = &sources[&field];
             let ty = theory.component_type(sort)?;
-            let states = protocol.states[ty].as_ref().filter(|states| states.variable == *variable)?;
+            let states = protocol.states[ty].as_ref().filter(|states| states.variable == source.variable)?;
             let flag = hidden_flag(protocol, ty, port);
-            let bits =
-                values.iter().positions(|value| flag.iter().any(|state| states.values[*state] == *value));
-            let mask: Mask = bits.map(|bit| 1 << bit).sum();
+            let mask: Mask = flag.iter().fold(0, |mask, state| mask | 1 << source.bit(states.values[*state]));
             (mask.count_ones() > 1 && mask != all).then_some((field, sort, mask))
         });
         Some(Template(tests.collect())).filter(|template| !template.0.is_empty())

@@ -1,7 +1,8 @@
 //! Translates a protocol to a first-order [`Theory`], for the clause engine and its checker. The translation is part
 //! of the trusted base of their proofs.
 //!
-//! This file declares the fields. `expression` translates expressions, `conditions` the operands that only properties
+//! This file declares the fields, `source` relates their values to those of the model, and `fields` reads them.
+//! `expression` translates expressions, `conditions` the operands that only properties
 //! have, `steps` actions and blocks, and `interactions` the interactions of the rules. `tables` keeps the formulas for
 //! large automata small. `counts` translates counts, and `intervals` abstracts variables with many values.
 //! `arithmetic` approximates the computations that the logic lacks.
@@ -15,10 +16,12 @@ mod conditions;
 mod counters;
 mod counts;
 mod expression;
+mod fields;
 mod hints;
 mod interactions;
 mod intervals;
 mod numbers;
+mod source;
 mod steps;
 mod subsets;
 mod tables;
@@ -33,7 +36,7 @@ use intervals::{Interval, approximated};
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Name};
 use paramcheck_rewriting_logic::theory::{
     self, Field, FieldId, MAX_ARITY, Meaning, Range, Sort, StepId, Theory,
 };
@@ -42,14 +45,18 @@ use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
+pub use source::{Digit, Source};
 
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::{
-    ActionId, Domain, Initial, LocalId, NONE, Protocol, Relation, Type, VariableId,
+    ActionId, Domain, Initial, LocalId, Protocol, Relation, Type, VariableId,
 };
 
 /// The maximum number of values of a finite type that a field can have.
 pub const MAX_VALUES: usize = 64;
+
+/// The maximum number of states of a type, and of values of an enumeration, which two fields can represent.
+pub const MAX_SYMBOLS: usize = MAX_VALUES * MAX_VALUES;
 
 /// The maximum number of fields, and of steps.
 const MAX_ITEMS: usize = 2_000;
@@ -91,49 +98,6 @@ fn unsupported<T>(reason: impl Into<String>) -> Translated<T> {
     Err(NoTheory::Unsupported(reason.into()))
 }
 
-/// The part of a variable that a field represents.
-#[derive(Clone, Debug)]
-pub struct Source {
-    /// The variable.
-    pub variable: VariableId,
-    /// The indices. Those that are components are `None`; they follow the owner among the field's arguments.
-    pub indices: Vec<Option<i64>>,
-    /// The values of a finite type, in ascending order.
-    pub values: Vec<i64>,
-    /// The greatest value of the type, if each of `values` stands for an interval that ends before the next one.
-    pub last: Option<i64>,
-}
-
-impl Source {
-    /// Returns the greatest value that the value at `position` stands for.
-    pub fn high(&self, position: usize) -> i64 {
-        self.last
-            .map_or(self.values[position], |last| self.values.get(position + 1).map_or(last, |next| next - 1))
-    }
-
-    /// Returns the values of the field, which has this range, that an initial value allows.
-    fn initial_mask(&self, range: &Range, initial: &Initial) -> Mask {
-        match initial {
-            Initial::OneOf(values) if !self.values.is_empty() => {
-                values.iter().fold(0, |mask, value| mask | self.mask(Interval::point(*value)))
-            }
-            Initial::OneOf(values) if values[..] == [NONE] => formula::NONE,
-            Initial::OneOf(_) | Initial::Any | Initial::Owner | Initial::Number(_) | Initial::Neighbor(_) => {
-                range.all()
-            }
-        }
-    }
-
-    fn interval(&self, position: usize) -> Interval {
-        Interval { low: self.values[position], high: self.high(position) }
-    }
-
-    /// Returns the values of the field that stand for some integer of `interval`.
-    fn mask(&self, interval: Interval) -> Mask {
-        (0..self.values.len()).filter(|bit| self.interval(*bit).overlaps(interval)).map(|bit| 1 << bit).sum()
-    }
-}
-
 /// The theory of a protocol, and its correspondence with the protocol.
 pub struct Translation<'a> {
     /// The protocol.
@@ -152,7 +116,10 @@ pub struct Translation<'a> {
     pub hinted: Vec<HintedFormula>,
     /// The computations whose results are unknown to the theory, including those in the properties so far.
     pub approximated: Approximations,
+    /// The first field of each variable and of each element at finite indices.
     variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
+    /// For each field that is a low [`Digit`], the high one.
+    high_digits: FxHashMap<FieldId, FieldId>,
     /// The relations of the interactions, with the port and the possible types of each named participant.
     meetings: Vec<interactions::Meeting>,
     /// The conditions under which some step has a fault.
@@ -185,11 +152,6 @@ fn finite_values(ty: &Type, limit: usize) -> Option<Vec<i64>> {
         Domain::Component(_) | Domain::Sort(_) | Domain::Empty => return None,
     };
     (values.len() <= limit).then_some(values)
-}
-
-/// Returns the bit of `value` among `values`, or 0.
-fn bit(values: &[i64], value: i64) -> Mask {
-    values.binary_search(&value).map_or(0, |position| 1 << position)
 }
 
 impl<'a> Translation<'a> {
@@ -279,6 +241,7 @@ impl<'a> Translation<'a> {
             hinted: Vec::new(),
             approximated: Approximations::default(),
             variables: FxHashMap::default(),
+            high_digits: FxHashMap::default(),
             meetings: Vec::new(),
             faults: Vec::new(),
             assumed: Formula::constant(true),
@@ -323,6 +286,14 @@ impl<'a> Translation<'a> {
             .map(|source| source.variable)
             .sorted()
             .dedup()
+    }
+
+    /// Returns the variables that the theory omits because their enumerations have more than [`MAX_SYMBOLS`] values.
+    pub fn omitted(&self) -> impl Iterator<Item = VariableId> {
+        let variables = &self.protocol.variables;
+        variables.indices().filter(
+            |id| matches!(&variables[*id].ty.domain, Domain::Enumeration(values) if values.len() > MAX_SYMBOLS),
+        )
     }
 
     fn fresh(&mut self) -> Name {
@@ -419,12 +390,15 @@ impl<'a> Translation<'a> {
         Ok(())
     }
 
-    /// Declares one field for each combination of finite indices, unless the variable has no abstraction. Appends the
+    /// Declares the fields for each combination of finite indices, unless the variable has no abstraction. Appends the
     /// constraints on their initial values to `initial`.
     fn declare_variable(&mut self, id: VariableId, initial: &mut Vec<Formula>) -> Translated<()> {
         let protocol = self.protocol;
         let variable = &protocol.variables[id];
-        let Some((range, source)) = self.representation(id)? else { return Ok(()) };
+        let representation = self.representation(id)?;
+        if representation.is_empty() {
+            return Ok(());
+        }
 
         // An initial value in brackets applies to the components of a unary relation.
         let mut options = vec![&variable.initial];
@@ -432,13 +406,10 @@ impl<'a> Translation<'a> {
         for (number, brackets) in protocol.overrides.iter().enumerate() {
             for (_, value) in brackets.values.iter().filter(|(variable, _)| *variable == id) {
                 let uses = brackets.atoms.iter().map(|&(rule, created)| (rule, vec![created])).collect();
-                let relation = self.bound(format!("start {}", number + 1), 1, uses)?;
-                overrides.push((relation, source.initial_mask(&range, value)));
+                overrides.push((self.bound(format!("start {}", number + 1), 1, uses)?, value));
                 options.push(value);
             }
         }
-        let meaning =
-            Meaning::Variable { initial: source.initial_mask(&range, &variable.initial), overrides };
 
         // The owner and the indices that are components become arguments. The other indices select the field.
         let components =
@@ -449,57 +420,78 @@ impl<'a> Translation<'a> {
             None => vec![None],
         });
         for indices in indices.multi_cartesian_product() {
-            let field = self.add_field(Field {
-                name: self.field_name(id, &indices),
-                arguments: sorts.iter().copied().map(Some).collect(),
-                range: range.clone(),
-                meaning: meaning.clone(),
-            })?;
-            self.variables.insert((id, indices.clone()), field);
-            self.sources.insert(field, Source { indices, ..source.clone() });
-            initial.push(self.starts_among(field, &sorts, &options));
+            let mut fields = Vec::new();
+            for (range, source) in &representation {
+                let mask = |value| source.initial_mask(range, value);
+                let overrides = overrides.iter().map(|&(relation, value)| (relation, mask(value))).collect();
+                let source = Source { indices: indices.clone(), ..source.clone() };
+                let field = self.add_field(Field {
+                    name: self.field_name(&source),
+                    arguments: sorts.iter().copied().map(Some).collect(),
+                    range: range.clone(),
+                    meaning: Meaning::Variable { initial: mask(&variable.initial), overrides },
+                })?;
+                self.sources.insert(field, source);
+                fields.push(field);
+            }
+            self.variables.insert((id, indices), fields[0]);
+            self.high_digits.extend(fields.get(1).map(|high| (fields[0], *high)));
+            initial.push(self.starts_among(fields[0], &sorts, &options));
         }
         Ok(())
     }
 
-    /// Returns the range of a variable's fields, and their source without indices; `None` if it has no abstraction.
-    fn representation(&self, id: VariableId) -> Translated<Option<(Range, Source)>> {
+    /// Returns the range and the source, without indices, of each field that represents a value of the variable. There
+    /// is none if it has no abstraction.
+    fn representation(&self, id: VariableId) -> Translated<Vec<(Range, Source)>> {
         let ty = &self.protocol.variables[id].ty;
-        let mut source = Source { variable: id, indices: Vec::new(), values: Vec::new(), last: None };
+        let mut source =
+            Source { variable: id, indices: Vec::new(), values: Vec::new(), last: None, digit: Digit::Only };
         if let Some(sort) = self.sort(ty) {
-            return Ok(Some((Range::Reference { sort, is_optional: ty.is_optional }, source)));
+            return Ok(vec![(Range::Reference { sort, is_optional: ty.is_optional }, source)]);
         }
 
-        if let Some(values) = finite_values(ty, MAX_VALUES) {
+        let limit = if matches!(ty.domain, Domain::Enumeration(_)) { MAX_SYMBOLS } else { MAX_VALUES };
+        if let Some(values) = finite_values(ty, limit) {
             source.values = values;
         } else if let Some(cuts) = intervals::cuts(self.protocol, id) {
             source.values = cuts;
             source.last = Some(Interval::of(ty).high);
         } else if self.protocol.is_state(id) {
-            return unsupported(format!("a type has more than {MAX_VALUES} states"));
+            return unsupported(format!("a type has more than {MAX_SYMBOLS} states"));
         } else {
-            return Ok(None);
+            return Ok(Vec::new());
         }
-        let names = source.values.iter().map(|value| self.protocol.constant_name(ty, *value));
-        Ok(Some((Range::Finite(names.collect()), source)))
+
+        let digits =
+            if source.values.len() > MAX_VALUES { &[Digit::Low, Digit::High][..] } else { &[Digit::Only] };
+        let sources = digits.iter().map(|&digit| Source { digit, ..source.clone() });
+        Ok(sources
+            .map(|source| (source.range(|value| self.protocol.constant_name(ty, value)), source))
+            .collect())
     }
 
-    /// Returns the name of the field for these indices, as in `Node.seen[2]`.
-    fn field_name(&self, id: VariableId, indices: &[Option<i64>]) -> String {
-        let variable = &self.protocol.variables[id];
+    /// Returns the name of the field with this source, as in `Node.seen[2]` or `Node.state mod 50`.
+    fn field_name(&self, source: &Source) -> String {
+        let variable = &self.protocol.variables[source.variable];
         let mut name = match variable.owner {
             Some(owner) => format!("{}.{}", self.protocol.architecture.types[owner].name, variable.name),
             None => variable.name.clone(),
         };
-        for (ty, index) in variable.indices.iter().zip_eq(indices) {
+        for (ty, index) in variable.indices.iter().zip_eq(&source.indices) {
             if let Some(index) = index {
                 name += &format!("[{}]", self.protocol.constant_name(ty, *index));
             }
         }
-        name
+        match source.digit {
+            Digit::Only => name,
+            Digit::Low => format!("{name} mod {}", source.radix()),
+            Digit::High => format!("{name} div {}", source.radix()),
+        }
     }
 
-    /// Returns the formula that a field has one of these initial values, for all arguments of these sorts.
+    /// Returns the formula that the variable whose first field is `field` has one of these initial values, for all
+    /// arguments of these sorts.
     fn starts_among(&mut self, field: FieldId, sorts: &[theory::SortId], options: &[&Initial]) -> Formula {
         let atom = Atom::new(field, sorts.iter().map(|_| self.fresh()));
         let range = &self.theory.fields[field].range.clone();
@@ -507,6 +499,7 @@ impl<'a> Translation<'a> {
         for option in options {
             let mask = self.sources[&field].initial_mask(range, option);
             cases.push(match option {
+                _ if self.high_digits.contains_key(&field) => self.digits_start_with(&atom, option),
                 Initial::Owner => atom.points_to(atom.arguments[0]),
                 Initial::Number(number) => self.is_number(&atom, *number),
                 _ if mask == range.all() => Formula::constant(true),

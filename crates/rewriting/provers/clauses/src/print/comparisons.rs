@@ -22,7 +22,7 @@ const MAX_COMPARISONS: usize = 4;
 type Valuation<'a> = Vec<(&'a Atom, u64)>;
 
 /// The comparison of a variable with another one, or with `none`.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub(super) struct Compared {
     pub(super) left: Atom,
     pub(super) comparison: Comparison,

@@ -106,7 +106,11 @@ impl Printer<'_> {
     /// Writes a formula in normal form.
     pub(super) fn formula(&self, formula: &Formula, names: &[String]) -> String {
         match formula {
-            Formula::And(parts) => joined(parts.iter().map(|part| self.operand(part, names)), " & ", "true"),
+            _ if let Some(text) = self.digit_test(formula, names) => text.holds,
+            Formula::And(parts) => {
+                let parts = self.with_joined_digits(true, parts);
+                joined(parts.iter().map(|part| self.operand(part, names)), " & ", "true")
+            }
             Formula::Or(parts) => joined(self.disjuncts(parts, names).into_iter(), " | ", "false"),
             Formula::Same(left, right, is_equal) => {
                 Text::compare(&names[position(*left)], ["==", "!="], &names[position(*right)])
@@ -159,6 +163,7 @@ impl Printer<'_> {
     /// Writes the parts of a disjunction. The case of `none` is left out if it is impossible, or if a negated
     /// relation includes it.
     fn disjuncts(&self, parts: &[Formula], names: &[String]) -> Vec<String> {
+        let parts = self.with_joined_digits(false, parts);
         let mut texts = parts.iter().map(|part| Some(self.formula(part, names))).collect_vec();
         for (at, part) in parts.iter().enumerate() {
             if let Formula::Target(_, atom, body) = part

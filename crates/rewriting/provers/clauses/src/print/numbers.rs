@@ -56,6 +56,9 @@ impl Printer<'_> {
             let text = Text::compare(component, ["is", "is not"], "created by the root rule");
             return Some(text.negated_if(values.bits() == FALSE));
         }
+        if self.is_digit(atom) {
+            return self.digit_literals(cube, atom, names);
+        }
         if !orders_numbers(self.theory, cube, atom) {
             return self.literal(atom, values, names, used);
         }

@@ -25,12 +25,12 @@ use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::formula::{Mask, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, StepId, Theory};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State};
-use paramcheck_rewriting_protocol::model::{ActionId, NONE, Relation};
+use paramcheck_rewriting_protocol::model::{ActionId, Domain, NONE, Relation};
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Origin, UNIT, UNSET};
 use paramcheck_rewriting_protocol::temporal::Label;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
-use paramcheck_rewriting_translation::theory::Translation;
+use paramcheck_rewriting_translation::theory::{Source, Translation};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::unfold_within;
@@ -103,8 +103,8 @@ pub(super) struct Slot {
     content: Content,
     /// The columns of its values.
     pub(super) columns: Range<usize>,
-    /// The values of a finite type; empty for a reference.
-    values: Rc<[i64]>,
+    /// The relation of its values to those of the variable.
+    source: Rc<Source>,
     /// The opaque or ordered type.
     sort: Option<SortId>,
 }
@@ -278,9 +278,9 @@ impl Sampled {
         for (&field, source) in
             translation.sources.iter().sorted_by_key(|(field, _)| (is_value(**field), **field))
         {
-            let values = Rc::<[i64]>::from(&source.values[..]);
+            let source = Rc::new(source.clone());
             let sort = theory.fields[field].range.sort();
-            let columns = sort.map_or(values.len(), |sort| {
+            let columns = sort.map_or(theory.fields[field].range.all().count_ones() as usize, |sort| {
                 if theory.is_component(sort) { tree.size() + 1 } else { MAX_ELEMENTS + 2 }
             });
             for place in whole.places(theory, field) {
@@ -299,7 +299,7 @@ impl Sampled {
                 let sort = sort.filter(|sort| !theory.is_component(*sort));
                 slots.insert(
                     place,
-                    Slot { content, columns: count..count + columns, values: Rc::clone(&values), sort },
+                    Slot { content, columns: count..count + columns, source: Rc::clone(&source), sort },
                 );
                 count += columns;
                 features += if sort.is_none() { columns } else { 0 };
@@ -508,9 +508,9 @@ impl Sampled {
                     *sample.altered.get(&slot.columns.start).unwrap_or(&reference)
                 }
             };
-            let position = match slot.values.is_empty() {
+            let position = match slot.source.values.is_empty() {
                 true => ((value - NONE) as usize).min(slot.columns.len() - 1),
-                false => slot.values[1..].partition_point(|low| *low <= value),
+                false => slot.source.bit(value),
             };
 
             let feature = slot.columns.start + position;
@@ -735,39 +735,44 @@ fn draw(
     let instance = interpreter.instance;
     let mut state =
         if is_initial { interpreter.partial() } else { instance.slots.iter().map(|_| UNSET).collect() };
-    let others = instance.slots.indices().filter(|id| state[*id] == UNSET).map(|id| (id, None)).collect_vec();
+    let others =
+        instance.slots.indices().filter(|id| state[*id] == UNSET).map(|id| (id, false)).collect_vec();
 
     let mut stored = Vec::new();
     for entry in wanted {
         if let Content::Stored(id) = entry.0.content {
-            stored.push((id, Some(entry)));
+            stored.push((id, entry));
         }
     }
 
-    for (id, wanted) in stored.into_iter().chain(others) {
+    for (id, is_wanted) in stored.iter().map(|(id, _)| (*id, true)).chain(others) {
         let ty = instance.slot_type(id);
         let mut options = match state[id] {
             UNSET if is_initial || instance.pinned.contains_key(&instance.slots[id].variable) => {
                 interpreter.initial_values(id, &state)?
             }
+            UNSET if matches!(ty.domain, Domain::Enumeration(_)) => instance.values(ty).collect(),
             UNSET => {
                 instance.values(ty).take(64).chain(ty.sort().map(|_| (ranks as i64 + 1) * UNIT)).collect()
             }
-            _ if wanted.is_none() => continue,
+            _ if !is_wanted => continue,
             value => vec![value],
         };
         if state[id] == UNSET && ty.sort().is_some() {
             options.extend((1..=ranks as i64).map(|rank| rank * UNIT));
         }
         let bit = |slot: &Slot, value: i64| match slot.sort {
-            _ if !slot.values.is_empty() => 1 << slot.values[1..].partition_point(|low| *low <= value),
+            _ if !slot.source.values.is_empty() => 1 << slot.source.bit(value),
             Some(_) if value % UNIT == 0 && value / UNIT <= ranks as i64 => {
                 target((value / UNIT - 1) as Element)
             }
             Some(_) if value != NONE => OTHER,
             _ => 1 << (value - NONE),
         };
-        options.retain(|value| wanted.is_none_or(|(slot, mask)| mask & bit(slot, *value) != 0));
+        // A large enumeration has a mask for each digit.
+        for (_, (slot, mask)) in stored.iter().filter(|(other, _)| is_wanted && *other == id) {
+            options.retain(|value| mask & bit(slot, *value) != 0);
+        }
         shuffle(&mut options, random);
         effort.count(10 * options.len().saturating_sub(MAX_OPTIONS));
         options.truncate(MAX_OPTIONS);

@@ -12,10 +12,11 @@ use paramcheck_rewriting_rules::error::structure::{
     self, Order, Set, StructuralFormula, Subformula, SubformulaId,
 };
 use paramcheck_rewriting_rules::rule::{Pattern, RuleId};
+use rustc_hash::FxHashSet;
 
 use super::counts::MAX_QUANTIFIED;
 use super::expression::{Term, quantify};
-use super::{NoTheory, Translated, Translation, bit, component_sort, unsupported};
+use super::{NoTheory, Translated, Translation, component_sort, unsupported};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Relation};
 
 /// The greatest number that a count can be compared with.
@@ -98,9 +99,8 @@ impl Translation<'_> {
         match field {
             _ if chosen.is_empty() || chosen.len() == states.len() => Formula::constant(!chosen.is_empty()),
             Some((control, Some(field))) => {
-                let bits =
-                    chosen.iter().map(|state| bit(&self.sources[field].values, control.values[*state]));
-                Atom::new(*field, [name]).within(bits.sum())
+                let values: FxHashSet<_> = chosen.iter().map(|state| control.values[*state]).collect();
+                self.has_value(&Atom::new(*field, [name]), |value| values.contains(&value))
             }
             _ => unreachable!("`Translation::new` rejects a type with too many states"),
         }

@@ -81,7 +81,7 @@ pub(super) struct Case<T> {
 
 pub(super) type Cases<T = Term> = Vec<Case<T>>;
 
-/// A variable or an array element: its field, unless it has none, and its arguments, which are not `none`.
+/// A variable or an array element: its first field, unless it has none, and its arguments, which are not `none`.
 pub(super) type Address = (Option<FieldId>, Vec<Term>);
 
 /// The name that a quantifier or a loop binds; `None` if its type is finite, and it has been unrolled.
@@ -185,7 +185,7 @@ impl Translation<'_> {
     }
 
     /// Returns the formula that the value of a table satisfies `test`.
-    fn select(&self, atom: &Atom, table: &[i64], test: impl Fn(i64) -> bool) -> Formula {
+    pub(super) fn select(&self, atom: &Atom, table: &[i64], test: impl Fn(i64) -> bool) -> Formula {
         let mask: Mask =
             table.iter().positions(|value| test(*value)).fold(0, |mask, position| mask | 1 << position);
         match mask {
@@ -336,19 +336,6 @@ impl Translation<'_> {
                 Ok(translation.stored(Atom::new(field, names.into_iter().flatten())))
             })
         })
-    }
-
-    /// Returns the value of the variable that `atom` represents.
-    fn stored(&self, atom: Atom) -> Cases {
-        let source = &self.sources[&atom.field];
-        if source.last.is_some() {
-            let bits = 0..source.values.len();
-            when(bits.map(|bit| (atom.within(1 << bit), Some(source.interval(bit).term()))))
-        } else if source.values.is_empty() {
-            only(Term::Reference(atom))
-        } else {
-            only(Term::Table(atom, source.values.clone()))
-        }
     }
 
     /// Evaluates some expressions from left to right.
@@ -669,7 +656,7 @@ impl Translation<'_> {
             fault = self.bounded(Formula::any([part.fault.clone(), later]))?;
         }
         let holds = Formula::junction(is_all, parts.into_iter().map(|part| part.holds));
-        Ok(Condition { holds, fault })
+        Ok(Condition { holds: self.with_merged_digits(holds), fault })
     }
 
     /// Translates the test that a value is in the subset with this `mask`.

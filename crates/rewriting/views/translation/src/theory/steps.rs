@@ -101,7 +101,8 @@ fn assigning(source: &Source, term: &Term) -> Update {
         Term::Constant(_) if source.values.is_empty() => Update::Constant(formula::NONE),
         Term::Constant(value) => Update::Constant(source.mask(Interval::point(*value))),
         Term::Interval(interval) => {
-            let bits = (0..source.values.len()).filter(|bit| source.interval(*bit).overlaps(*interval));
+            let mask = source.mask(*interval);
+            let bits = (0..MAX_VALUES).filter(|bit| mask >> bit & 1 == 1);
             Update::Choice(bits.map(|bit| Update::Constant(1 << bit)).collect())
         }
         Term::Element(name) => Update::Element(*name),
@@ -452,11 +453,13 @@ impl Translation<'_> {
             }
 
             // Wherever it does not, the earlier assignments remain in effect.
-            let update = match &value {
-                Some(cases) => expression::update(cases, |term| assigning(&self.sources[&field], term)),
-                None => Update::Any,
-            };
-            overlay(updates, field, choice(&is_hit, update).into_iter().collect(), &is_hit.negated())?;
+            for field in self.digits(field) {
+                let update = match &value {
+                    Some(cases) => expression::update(cases, |term| assigning(&self.sources[&field], term)),
+                    None => Update::Any,
+                };
+                overlay(updates, field, choice(&is_hit, update).into_iter().collect(), &is_hit.negated())?;
+            }
         }
         Ok(())
     }

@@ -19,6 +19,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::{Compared, Exit};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step, UNIT, UNSET};
 
 /// The number of sizes that get an instance regardless of their rules.
@@ -176,7 +177,12 @@ impl<'a> Samples<'a> {
                 Some(model) if random.below(3) > 0 => Some(model[slot]),
                 _ => {
                     let ty = instance.slot_type(slot);
-                    let mut values = instance.values(ty).take(2 * MAX_SMALL_SIZE).collect_vec();
+                    let count = if let Domain::Enumeration(all) = &ty.domain {
+                        all.len()
+                    } else {
+                        2 * MAX_SMALL_SIZE
+                    };
+                    let mut values = instance.values(ty).take(count).collect_vec();
                     if ty.sort().is_some() {
                         values.extend([UNIT, 2 * UNIT, 3 * UNIT]);
                     }

@@ -237,7 +237,7 @@ impl<'a> Structure<'a> {
         choices.multi_cartesian_product().map(move |chosen| [names, &chosen].concat())
     }
 
-    /// Returns the value of an atom in `state`: a reference, or the position of a finite value.
+    /// Returns the value of an atom in `state`: a reference, or the bit of a finite value.
     fn value(&self, state: &State, atom: &Atom, names: &Names) -> i64 {
         let arguments = atom.arguments.iter().map(|name| lookup(names, *name)).collect_vec();
         let Some(source) = self.translation.sources.get(&atom.field) else {
@@ -257,11 +257,7 @@ impl<'a> Structure<'a> {
             source.indices.iter().filter_map(|index| index.or_else(|| arguments.next())).collect_vec();
         let slot = self.instance.slot(source.variable, owner, &indices);
         let value = state[slot.expect("the theory has an argument of the wrong sort")];
-        if source.values.is_empty() {
-            value
-        } else {
-            source.values.partition_point(|low| *low <= value) as i64 - 1
-        }
+        if source.values.is_empty() { value } else { source.bit(value) as i64 }
     }
 
     /// Whether `mask` lists a value of `field`. It cannot list an element.

@@ -6,6 +6,7 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_translation::expansion::load;
 
+mod digits;
 mod errors;
 mod links;
 mod ownership;

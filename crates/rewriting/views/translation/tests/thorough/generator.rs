@@ -217,15 +217,8 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
     let missing = KINDS.iter().filter(|kind| !seen.0.contains(*kind)).collect_vec();
     assert!(missing.is_empty(), "never generated: {missing:?}");
 
-    for limit in [
-        "64 states",
-        "relates more than",
-        "8 components",
-        "assignments",
-        "`let`",
-        "too many values",
-        "over sets",
-    ] {
+    for limit in ["relates more than", "8 components", "assignments", "`let`", "too many values", "over sets"]
+    {
         assert!(reasons.iter().any(|reason| reason.contains(limit)), "{limit}: {reasons:#?}");
     }
 }
@@ -265,7 +258,9 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
     match limit {
         Limit::Values => Translation::new(protocol, budget)
             .is_ok_and(|translation| translation.abstracted().contains(&variable("big"))),
-        Limit::ControlStates => has_no_theory("64 states"),
+        Limit::ControlStates => {
+            theory().is_some_and(|theory| theory.fields.iter().any(|field| field.name == "C.state div 33"))
+        }
         Limit::Arity => has_no_theory("relates more than"),
         Limit::Assignments => has_no_theory("too many assignments"),
         Limit::Lets => has_no_theory("too many `let`"),

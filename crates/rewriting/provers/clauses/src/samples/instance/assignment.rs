@@ -57,10 +57,14 @@ impl Sampled {
         });
         // The slots that have no such value have a place.
         let mut state: State = values.map(|value| value.unwrap_or(NONE)).collect();
+        let mut positions = vec![0; instance.slots.len()];
         for (slot, &bit) in self.slots.values().zip(&assignment.bits) {
             let Content::Stored(id) = slot.content else { continue };
             state[id] = match slot.sort {
-                _ if !slot.values.is_empty() => slot.values[usize::from(bit)],
+                _ if !slot.source.values.is_empty() => {
+                    positions[id.index()] += usize::from(bit) * slot.source.weight();
+                    slot.source.value(positions[id.index()])
+                }
                 Some(_) if bit > 0 => i64::from(bit) * UNIT,
                 _ => i64::from(bit) + NONE,
             };

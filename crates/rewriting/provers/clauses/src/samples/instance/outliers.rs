@@ -32,7 +32,7 @@ impl Sampled {
         }
 
         // A split by a reference would mostly separate symmetric states.
-        let mut slots = self.slots.values().filter(|slot| !slot.values.is_empty()).collect_vec();
+        let mut slots = self.slots.values().filter(|slot| !slot.source.values.is_empty()).collect_vec();
         shuffle(&mut slots, random);
         for slot in slots {
             // The samples of one row mostly come from the same few walks.

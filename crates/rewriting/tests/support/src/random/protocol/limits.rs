@@ -9,7 +9,7 @@ pub enum Limit {
     Values,
     /// The intervals that abstract a variable with more values.
     Intervals,
-    /// The states of a type.
+    /// The states of a type that one field can hold.
     ControlStates,
     /// The arguments of a field.
     Arity,
