@@ -55,14 +55,30 @@ fn deep_nesting_is_rejected() {
         repeated("!") + "p.on",
         format!("p{}.on", repeated(".next")),
         format!("0{} == 0", repeated(" + 1")),
-        repeated("if p.on then p.on else ") + "true",
+        repeated("if p.on then ") + "true" + &repeated(" else true"),
     ];
-    let blocks = [repeated("if p.on { ") + &repeated("}"), repeated("if p.on { } else ") + "{ }"];
+    let blocks = [repeated("if p.on { ") + &repeated("}"), repeated("if p.on { } else { ") + &repeated("}")];
     let bodies = guards
         .map(|guard| format!("when {guard};"))
         .into_iter()
         .chain(blocks.map(|it| format!("{{ {it} }}")));
     bodies.for_each(|body| assert_ends(&format!("action s(p: P) {body}"), 2, "nested more than 100 levels"));
+}
+
+#[test]
+fn a_chain_of_else_if_is_one_level() {
+    let chain = |count: usize, last: &str| "if p.on then p.on else ".repeat(count) + last;
+    assert_ends(&format!("action s(p: P) when {};", chain(1_000, "true")), 0, "4 states");
+    assert_ends(&format!("action s(p: P) {{ {} {{ }} }}", "if p.on { } else ".repeat(5_000)), 0, "4 states");
+    for guard in
+        [chain(1_001, "true"), chain(50_000, "true"), chain(600, &format!("({})", chain(600, "true")))]
+    {
+        assert_ends(&format!("action s(p: P) when {guard};"), 2, "more than 1000 conditions");
+    }
+
+    // Each chain is in the last branch of another.
+    let nested = ("if p.on { } else ".repeat(90) + "{ ").repeat(90) + &"}".repeat(90);
+    assert_ends(&format!("action s(p: P) {{ {nested} }}"), 0, "4 states");
 }
 
 #[test]

@@ -5,7 +5,7 @@
 
 use paramcheck_base::comparison::Comparison;
 use paramcheck_rewriting_protocol::numbers::Number;
-use paramcheck_rewriting_syntax::ast::data::{Operator, Quantifier};
+use paramcheck_rewriting_syntax::ast::data::{MAX_BRANCHES, Operator, Quantifier};
 use paramcheck_text::reading::operators::{Next, Start, Unclosed, operators};
 use paramcheck_text::reading::{self, Ident, TokenKind, items};
 use paramcheck_text::source::Span;
@@ -22,7 +22,7 @@ use crate::{invalid, out_of_range, too_large, unsupported};
 type Input<'a> = reading::Input<'a, Cubicle>;
 type ParseResult<'a, T> = reading::ParseResult<'a, Cubicle, T>;
 
-/// The maximum depth of a formula, and the maximum number of arms of a `case`.
+/// The maximum depth of a formula.
 const MAX_DEPTH: usize = 100;
 
 /// The keywords that start a declaration.
@@ -199,8 +199,8 @@ fn value(input: Input<'_>) -> ParseResult<'_, Value> {
         let (rest, condition) = formula(input, 0)?;
         let (rest, value) = term(token(rest, "`:`")?)?;
         arms.push(Arm { condition, value });
-        if arms.len() > MAX_DEPTH {
-            return rest.fail(too_large(&format!("a `case` with more than {MAX_DEPTH} arms"), case));
+        if arms.len() > MAX_BRANCHES {
+            return rest.fail(too_large(&format!("a `case` with more than {MAX_BRANCHES} arms"), case));
         } else if !rest.at(Symbol::Bar) {
             return Ok((rest, Value::Case(arms, None)));
         }

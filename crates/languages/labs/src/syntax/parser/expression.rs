@@ -426,16 +426,28 @@ fn misplaced_identity(span: Span) -> Diagnostic {
         .help("in a process, the expression after `of` is already the agent's ID")
 }
 
-/// Parses `if c then a else b`.
-fn choice(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
+/// Parses `if c then a else b`. All branches of a chain of `else if` have the same depth.
+fn choice(mut input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let scope = scope.deeper(input)?;
-    let (rest, guard) = binary(input.advance(), scope, Level::Logic)?;
-    let (rest, then) = number_subtree(expect_keyword(rest, Keyword::Then)?.0, scope)?;
+    let mut branches = Vec::new();
+    while input.at_keyword(Keyword::If) {
+        let (rest, guard) = binary(input.advance(), scope, Level::Logic)?;
+        let (rest, then) = number_subtree(expect_keyword(rest, Keyword::Then)?.0, scope)?;
+        branches.push((input.peek().span, guard, then));
+        input = expect_keyword(rest, Keyword::Else)?.0;
+    }
+
     // A comparison after the `else` value applies to the whole conditional.
-    let (rest, otherwise) = binary(expect_keyword(rest, Keyword::Else)?.0, scope, Level::Sum)?;
-    let height = guard.height.max(then.height).max(otherwise.height);
-    let kind = ExprKind::If(Box::new([guard.expr, then.expr, otherwise.expr]));
-    Ok((rest, Subtree::over(height, rest.span_from(input.peek().span), kind)))
+    let (rest, mut whole) = binary(input, scope, Level::Sum)?;
+    for (start, guard, then) in branches.into_iter().rev() {
+        let height = guard.height.max(then.height).max(whole.height);
+        if height >= MAX_HEIGHT {
+            return rest.fail(too_high(start));
+        }
+        let kind = ExprKind::If(Box::new([guard.expr, then.expr, whole.expr]));
+        whole = Subtree::over(height, rest.span_from(start), kind);
+    }
+    Ok((rest, whole))
 }
 
 /// Consumes the `then` or `else` of a conditional.

@@ -208,7 +208,7 @@ fn depth_is_limited_and_length_is_not() {
         ("x[", "]"),
         ("abs(", ")"),
         ("max(1, ", ")"),
-        ("if x then 1 else ", ""),
+        ("if x then ", " else 1"),
         ("1 + 2 * (3 = ", ")"),
         ("(1 or 1 = 1 + 1 * ", ")"),
         ("[0..", "]"),
@@ -233,7 +233,7 @@ fn depth_is_limited_and_length_is_not() {
         assert_eq!(codes(&agent(&format!("{}Skip", part.repeat(4_000)))), [""; 0], "{part}");
     }
     // Tall trees are rejected too, because later passes may recurse on them.
-    for sum in ["1 + ", "1 - 2 * ", "(1 + 2) * ", "x[2] + "] {
+    for sum in ["1 + ", "1 - 2 * ", "(1 + 2) * ", "x[2] + ", "if x then 1 else "] {
         let many = codes(&agent(&format!("x <- {}1", sum.repeat(4_000))));
         assert_eq!(many, ["E0605"], "{sum}");
         assert_eq!(codes(&agent(&format!("x <- {}1", sum.repeat(400)))), [""; 0], "{sum}");

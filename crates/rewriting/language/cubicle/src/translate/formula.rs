@@ -118,7 +118,7 @@ pub(super) fn within_limit(expression: Expression) -> Translation<Expression> {
     fn depth(expression: &Expression) -> usize {
         let names =
             if let Kind::Quantified(_, binder, _) = &expression.kind { binder.names.len() } else { 0 };
-        1 + names + expression.operands().into_iter().map(depth).max().unwrap_or(0)
+        1 + names + expression.nested_operands().into_iter().map(depth).max().unwrap_or(0)
     }
     if depth(&expression) > MAX_DEPTH {
         return Err(too_large("a formula that is nested so deeply", expression.span));

@@ -10,6 +10,9 @@ use paramcheck_text::source::Span;
 use super::structure::Relation;
 use super::{ComponentFormula, CountTerm, StateSet};
 
+/// The maximum number of conditions of a conditional expression, including those of the conditionals around it.
+pub const MAX_BRANCHES: usize = 1_000;
+
 /// An expression. The parser bounds its depth.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expression {
@@ -614,6 +617,28 @@ impl Expression {
                 operands.iter().collect()
             }
             Kind::If(operands) => operands.iter().collect(),
+        }
+    }
+
+    /// Returns the condition and the value of each branch of a chain of `else if`, and the value after the last `else`.
+    /// Any other expression is a chain without branches.
+    pub fn branches(&self) -> (Vec<[&Expression; 2]>, &Expression) {
+        let mut branches = Vec::new();
+        let mut rest = self;
+        while let Kind::If(parts) = &rest.kind {
+            branches.push([&parts[0], &parts[1]]);
+            rest = &parts[2];
+        }
+        (branches, rest)
+    }
+
+    /// Like [`Expression::operands`], but a whole chain of `else if` is one operator, and so one level of nesting.
+    pub fn nested_operands(&self) -> Vec<&Expression> {
+        let (branches, otherwise) = self.branches();
+        if branches.is_empty() {
+            self.operands()
+        } else {
+            branches.into_iter().flatten().chain([otherwise]).collect()
         }
     }
 

@@ -455,14 +455,14 @@ fn conditional(mut input: Input<'_>, depth: usize) -> ParseResult<'_, StatementK
     let mut branches = Vec::new();
     loop {
         let (rest, condition) = expression(input.advance())?;
-        let (rest, body) = block(rest, depth + branches.len())?;
+        let (rest, body) = block(rest, depth)?;
         branches.push((condition, body));
         if !rest.at_word("else") || matches!(rest.advance().word(), ":=" | "+=" | "-=") {
             return Ok((rest, StatementKind::If(branches, None)));
         }
         input = rest.advance();
         if !input.at_word("if") {
-            let (rest, otherwise) = block(input, depth + branches.len())?;
+            let (rest, otherwise) = block(input, depth)?;
             return Ok((rest, StatementKind::If(branches, Some(otherwise))));
         }
     }

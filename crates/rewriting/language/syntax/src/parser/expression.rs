@@ -15,7 +15,7 @@ use super::mistakes::{
 };
 use super::{hints, structure, wsks};
 use crate::ast::data::{
-    Aggregate, Arithmetic, Binder, Expression, Kind, NamedValue, Operator, Quantifier, Type,
+    Aggregate, Arithmetic, Binder, Expression, Kind, MAX_BRANCHES, NamedValue, Operator, Quantifier, Type,
 };
 use crate::ast::quantified_interaction::Side;
 use crate::ast::structure::Relation;
@@ -86,7 +86,7 @@ pub(super) fn within_limit(input: Input<'_>, depth: usize) -> ParseResult<'_, ()
 }
 
 fn height(expression: &Expression) -> usize {
-    1 + expression.operands().into_iter().map(height).max().unwrap_or(0)
+    1 + expression.nested_operands().into_iter().map(height).max().unwrap_or(0)
 }
 
 /// Builds the node that began at `start` and ends before `input`.
@@ -344,18 +344,50 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
             local_definition(rest, depth).map_err(|error| hints::add(error, Some(hints::LET)))?
         }
         "match" if begins_match(input) => return input.fail(no_match(input)),
-        "if" if begins_operand(rest) || rest.at(Symbol::LeftBrace) => {
-            let (rest, condition) = climb(rest, Level::Arrow, depth)?;
-            let hinted = |error| hints::add(error, Some(hints::CONDITIONAL));
-            let (rest, ()) = after_word(rest, "then", "`then`").map_err(hinted)?;
-            let (rest, then) = climb(rest, Level::Arrow, depth)?;
-            let (rest, ()) = after_word(rest, "else", "`else`").map_err(hinted)?;
-            let (rest, otherwise) = climb(rest, Level::Arrow, depth)?;
-            (rest, Kind::If(Box::new([condition, then, otherwise])))
-        }
+        _ if begins_conditional(input) => return conditional(input, depth),
         _ => return postfixed(input, depth),
     };
     node(rest, start, kind)
+}
+
+fn begins_conditional(input: Input<'_>) -> bool {
+    input.word() == "if" && (begins_operand(input.advance()) || input.advance().at(Symbol::LeftBrace))
+}
+
+/// Returns the greatest number of `if` operators on a path from the root of `expression`.
+fn conditionals(expression: &Expression) -> usize {
+    let below = expression.operands().into_iter().map(conditionals).max().unwrap_or(0);
+    below + usize::from(matches!(expression.kind, Kind::If(_)))
+}
+
+/// Parses `if … then … else …`. All branches of a chain of `else if` have the same depth.
+fn conditional(start: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
+    let too_long = || {
+        let message = format!("this expression has more than {MAX_BRANCHES} conditions");
+        let help = "divide the cases among several definitions";
+        start.fail(start.diagnose(&codes::NESTED_TOO_DEEP, message, "").help(help))
+    };
+
+    let mut input = start;
+    let mut branches = Vec::new();
+    while begins_conditional(input) {
+        if branches.len() == MAX_BRANCHES {
+            return too_long();
+        }
+        let (rest, condition) = climb(input.advance(), Level::Arrow, depth)?;
+        let hinted = |error| hints::add(error, Some(hints::CONDITIONAL));
+        let (rest, ()) = after_word(rest, "then", "`then`").map_err(hinted)?;
+        let (rest, then) = climb(rest, Level::Arrow, depth)?;
+        branches.push((input.peek().span, condition, then));
+        (input, ()) = after_word(rest, "else", "`else`").map_err(hinted)?;
+    }
+
+    let (rest, last) = climb(input, Level::Arrow, depth)?;
+    let whole = branches.into_iter().rfold(last, |otherwise, (start, condition, then)| Expression {
+        kind: Kind::If(Box::new([condition, then, otherwise])),
+        span: rest.span_from(start),
+    });
+    if conditionals(&whole) > MAX_BRANCHES { too_long() } else { Ok((rest, whole)) }
 }
 
 /// Parses `x = e: body`, after `let`.

@@ -78,7 +78,7 @@ fn height(block: &Block) -> usize {
         let blocks = statement.kind.blocks();
         let levels = match &statement.kind {
             StatementKind::For(binder, _) => binder.all_names().count(),
-            _ => blocks.len(),
+            _ => usize::from(!blocks.is_empty()),
         };
         deepest = deepest.max(levels + blocks.into_iter().map(height).max().unwrap_or(0));
     }

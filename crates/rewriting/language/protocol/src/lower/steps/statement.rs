@@ -150,15 +150,13 @@ impl<'a> Scope<'a> {
         branches: &[(Expression, Block)],
         otherwise: Option<&Block>,
     ) -> Lowering<Statement> {
-        let [(tested, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
-        let condition = self.condition(tested);
-        let first = self.independently(condition, |scope| scope.block(then));
-        let ((condition, then), otherwise) = self.independently(first, |scope| match (rest, otherwise) {
-            ([], None) => Ok(Vec::new()),
-            ([], Some(block)) => scope.block(block),
-            _ => Ok(vec![scope.conditional(rest, otherwise)?]),
-        })?;
-        Ok(Statement::If(condition, then, otherwise))
+        let branches = self.each(branches, |scope, (tested, then)| {
+            let condition = scope.condition(tested);
+            scope.independently(condition, |scope| scope.block(then))
+        });
+        let (branches, otherwise) = self
+            .independently(branches, |scope| otherwise.map_or(Ok(Vec::new()), |block| scope.block(block)))?;
+        self.chain(branches, otherwise)
     }
 
     /// Lowers `target := value`, or `+=` or `-=` with their `operator`.

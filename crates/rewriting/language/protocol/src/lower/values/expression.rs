@@ -313,7 +313,7 @@ impl<'a> Scope<'a> {
             Kind::Record(fields) => scope.record_literal(fields, span),
             Kind::Variant(name, fields) => scope.variant_literal(name, fields, span),
             Kind::Let(name, parts) => scope.local_definition(name, parts),
-            Kind::If(parts) => scope.choice(parts, span),
+            Kind::If(parts) => scope.choice(expression, parts),
             Kind::Binary(data::Operator::Arithmetic(operator), operands) => {
                 scope.computation(*operator, operands, span)
             }

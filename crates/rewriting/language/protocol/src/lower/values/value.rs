@@ -329,11 +329,14 @@ impl Scope<'_> {
         (Value::assembled(ty, leaves), locals)
     }
 
-    /// Lowers `if … then … else …`.
-    pub(crate) fn choice(&mut self, parts: &[Expression; 3], span: Span) -> Lowering<Value> {
-        let condition = self.condition(&parts[0])?;
-        let then = self.operand(&parts[1])?;
-        let otherwise = self.operand(&parts[2])?;
+    /// Returns the value of `if … then … else …`. If the types of the branches differ, the error is at `second`.
+    pub(super) fn choose(
+        &mut self,
+        condition: &Expr,
+        [then, otherwise]: [Value; 2],
+        second: Span,
+        span: Span,
+    ) -> Lowering<Value> {
         let then = self.adapted_value(then, &otherwise.ty());
         let otherwise = self.adapted_value(otherwise, &then.ty());
         if !then.is_none()
@@ -342,8 +345,8 @@ impl Scope<'_> {
         {
             then.ty.join(&otherwise.ty).ok_or_else(|| self.mismatch(otherwise, &then.ty))?;
         }
-        let ty = self.joined(&then.ty(), &otherwise.ty(), parts[2].span)?;
-        self.choose_leaves(&condition, [&then, &otherwise], &ty, span)
+        let ty = self.joined(&then.ty(), &otherwise.ty(), second)?;
+        self.choose_leaves(condition, [&then, &otherwise], &ty, span)
     }
 
     /// Returns a conditional value. `ty` includes both branches.
