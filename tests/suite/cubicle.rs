@@ -189,7 +189,9 @@ fn a_proof_states_its_restriction_on_values_that_are_no_process() {
              init (z) {{ F = False && {init} }}  unsafe () {{ F = True }}
              transition t () requires {{ {guard} }} {{ F := True }}  transition stay () {{ F := F }}"
         );
-        let result = listed(&[&file(&folder, "restricted.cub", text), "--size", "1..2"], "results").remove(0);
+        // With two processes, `X` cannot equal both.
+        let sizes = if init == "X = z" { "1" } else { "1..2" };
+        let result = listed(&[&file(&folder, "restricted.cub", text), "--size", sizes], "results").remove(0);
         assert_eq!(result["verdict"], "proved", "{init}");
 
         let expected = format!("{count} `proc` value outside the instance");

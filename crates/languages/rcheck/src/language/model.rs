@@ -17,6 +17,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::family::Agents;
 use super::semantics::Rules;
+use super::vacuity::observes_progress;
 use super::{emit, parser_options};
 use crate::runs::{Goal, Run};
 use crate::syntax::lower::Lowered;
@@ -183,7 +184,8 @@ impl Model for RcheckModel {
     }
 
     fn takes_no_step(&self, budget: &Budget) -> bool {
-        paramcheck_driver::has_no_initial_step(self, budget)
+        !self.system.specs.iter().any(|spec| observes_progress(&spec.formula))
+            && paramcheck_driver::has_no_initial_step(self, budget)
     }
 
     fn agents(&self) -> usize {

@@ -5,13 +5,24 @@ use paramcheck_interface::Vacuity;
 use paramcheck_temporal::formula::{Modality, Unary};
 
 use crate::syntax::model::Proposition::State;
-use crate::syntax::model::{Formula, Term};
+use crate::syntax::model::{Formula, StateAtom, Term};
 
 /// The reason why a proved formula is vacuous as a whole, if it is. `holds` returns whether another formula is known to hold.
 pub(super) fn vacuous(formula: &Formula, holds: &mut dyn FnMut(&Formula) -> bool) -> Option<Box<Vacuity>> {
     let reason = Search { holds }.reason(formula, Position::Anywhere)?;
     let hint = "check the condition, and the commands that should make it true; to claim that `c` never holds, write `G !c`";
     Some(Vacuity::new(reason, hint))
+}
+
+/// Whether a formula uses `PROGRESS`, and so is itself about whether the system takes a step.
+pub(super) fn observes_progress(formula: &Formula) -> bool {
+    let mut is_found = false;
+    for atom in formula.atoms() {
+        if let State(term) = atom {
+            term.atoms(&mut |atom| is_found |= atom == StateAtom::Progress);
+        }
+    }
+    is_found
 }
 
 /// The position of a subformula.
@@ -40,6 +51,13 @@ impl Search<'_> {
             }
             // `G (a -> false)` itself states that `a` never holds.
             Formula::Atom(State(Term::Implies(_, right))) if matches!(**right, Term::Constant(_)) => None,
+            Formula::Atom(State(Term::Any(parts))) if matches!(parts[..], [_, Term::Constant(_)]) => None,
+            Formula::Or(parts)
+                if matches!(parts[..], [_, Formula::False | Formula::Atom(State(Term::Constant(_)))]) =>
+            {
+                None
+            }
+
             Formula::Atom(State(Term::Implies(left, _))) if is_always => {
                 self.false_premise(Formula::Atom(State(Term::Not(left.clone()))))
             }

@@ -10,7 +10,7 @@ use super::*;
 const TWO_TURNS_EACH: &str = "P = a.P + b.Q; Q = c.Q + d.P; system P | P; check deadlock;";
 const OF_ALL_KINDS: &str =
     "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;
-    check some = eventually did a2; check idle = always !(did a2 & can t1);";
+    check some = eventually did a2; check idle = always !(did a2 & can t1) & !(did a1 & can a1);";
 
 fn on(cluster: &dyn Cluster) -> Options<'_> {
     Options { cluster: Some(cluster), ..Options::default() }
