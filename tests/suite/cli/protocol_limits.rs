@@ -94,14 +94,25 @@ fn exponential_definitions_are_rejected() {
 }
 
 #[test]
-fn exponential_and_deep_lets_end_at_a_limit() {
+fn exponential_and_deep_lets_are_shared_or_end_at_a_limit() {
     let doubling = chain(100, |last, next| format!("let x{next} = x{last} <=> !x{last};"));
     let items = format!("action s(p: P) {{ let x0 = p.on; {doubling} p.on := x100; }}");
-    assert_not_grounded(&items, "too many cases");
+    assert_ends_with(&["--engine", "bdd"], &items, 0, "4 states");
     assert_ends(&items, 0, "4 states");
     let deep = chain(190, |last, next| format!("let x{next} = (x{last}{}) % 2;", " + n".repeat(80)));
     let items = format!("var n: 0..1 = any; action s() {{ let x0 = n; {deep} n := x190; }}");
-    assert_ends(&items, 3, "too many nested operations");
+    assert_ends(&items, 0, "8 states");
+
+    // The values of an opaque type are copied wherever they are used.
+    let doubling =
+        chain(100, |last, next| format!("let x{next} = if x{last} == id then x{last} else fresh;"));
+    let items =
+        format!("type Id; var id: Id = any; action s(fresh: Id) {{ let x0 = id; {doubling} id := x100; }}");
+    assert_not_grounded(&items, "too many cases");
+    let deep =
+        chain(190, |last, next| format!("let x{next} = {}x{last};", "if p.on then id else ".repeat(3)));
+    let items = format!("type Id; var id: Id = any; action s(p: P) {{ let x0 = id; {deep} id := x190; }}");
+    assert_not_grounded(&items, "too many nested operations");
 }
 
 #[test]

@@ -1,19 +1,22 @@
-//! Whole arrays and their rows, which can be copied and compared.
+//! Whole arrays and their rows, which can be copied, compared and named.
 
 use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
 
-use crate::expression::{Scope, deferred_fault};
+use crate::expression::{Binding, Role, Scope, deferred_fault};
 use crate::state::{Place, Variable, Write};
 use crate::step::store;
 use crate::value::{MARGIN, Type, Value, tuples};
 use crate::{Halt, Outcome, undefined};
 
 /// The elements of an array whose first indices are given. Without any, it is the whole array.
+#[derive(Clone)]
 pub(crate) struct Row<'a> {
     array: Variable<'a>,
     given: Vec<Value<'a>>,
     /// The types of the other indices.
     missing: Vec<Type<'a>>,
+    /// The [time](crate::sequential::Progress::time) at which the elements are read.
+    time: usize,
 }
 
 impl<'a> Scope<'a, '_> {
@@ -25,9 +28,42 @@ impl<'a> Scope<'a, '_> {
             _ => (expression, &[][..]),
         };
 
+        if let Some(snapshot) = self.snapshot(base) {
+            if snapshot.missing.len() <= given.len() {
+                return Ok(None);
+            }
+            let missing = snapshot.missing[given.len()..].to_vec();
+            return Ok(Some(Row {
+                given: [snapshot.given, self.values(given)?].concat(),
+                missing,
+                ..snapshot
+            }));
+        }
+
         let Some(array) = self.array(base, given.len())? else { return Ok(None) };
         let missing = self.interpreter.arrays[&array][given.len()..].to_vec();
-        Ok(Some(Row { array, given: self.values(given)?, missing }))
+        Ok(Some(Row { array, given: self.values(given)?, missing, time: self.progress.time() }))
+    }
+
+    /// Runs `let name = row;`.
+    pub(crate) fn bind_snapshot(&mut self, name: &'a str, row: Row<'a>) -> Outcome<()> {
+        if !self.interpreter.arrays[&row.array].iter().zip(&row.given).all(|(ty, index)| ty.contains(index)) {
+            return Err(Halt::Fault);
+        }
+        let value = Err(undefined("value of the array", name));
+        self.bindings.push(Binding { name, value, role: Role::Snapshot(row) });
+        Ok(())
+    }
+
+    /// Returns the row that `expression` stands for, if it is the name of a snapshot.
+    pub(crate) fn snapshot(&self, expression: &Expression) -> Option<Row<'a>> {
+        let binding = self.bindings.iter().rfind(|binding| expression.is_word(binding.name))?;
+        if let Role::Snapshot(row) = &binding.role { Some(row.clone()) } else { None }
+    }
+
+    /// Returns the element of a row that has these further indices.
+    pub(crate) fn read_in(&self, row: &Row<'a>, indices: &[Value<'a>]) -> Outcome<Value<'a>> {
+        self.value_at(&self.element(row, indices)?, row.time)
     }
 
     /// Returns the row that is assigned to `first`, or compared with it.
@@ -51,17 +87,16 @@ impl<'a> Scope<'a, '_> {
 
         for indices in tuples(&target.missing, interpreter.architecture.universe(MARGIN), &[])? {
             let place = self.element(target, &indices)?;
-            let value = self.current(&self.element(&source, &indices)?)?;
+            let value = self.read_in(&source, &indices)?;
             let fits = target
                 .missing
                 .iter()
                 .zip(&indices)
                 .all(|(ty, index)| interpreter.architecture.fits(ty, index));
-            if fits || value != *interpreter.read(&place, self.state) {
+            if fits || value != self.current(&place)? {
                 store(place, value, writes)?;
             }
         }
-        self.progress.copied.borrow_mut().push(target.array);
         Ok(())
     }
 
@@ -81,8 +116,8 @@ impl<'a> Scope<'a, '_> {
         let right = self.second_row(left, right)?;
         let mut are_equal = true;
         for indices in tuples(&left.missing, self.interpreter.architecture.universe(self.margin), &[])? {
-            let first = self.current(&self.element(left, &indices)?)?;
-            are_equal &= first == self.current(&self.element(&right, &indices)?)?;
+            let first = self.read_in(left, &indices)?;
+            are_equal &= first == self.read_in(&right, &indices)?;
         }
         Ok(are_equal)
     }

@@ -10,6 +10,7 @@ use paramcheck_rewriting_syntax::ast::data::{
 use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::reading::Ident;
 
+use crate::arrays::Row;
 use crate::declarations::text;
 use crate::sequential::Progress;
 use crate::state::{SyntaxInterpreter, Variable};
@@ -48,6 +49,8 @@ pub(crate) enum Role<'a> {
     /// A parameter of a `def`, with its type. A runtime error in the argument of a definition occurs where the name is used.
     Argument(Type<'a>),
     Let,
+    /// A `let` whose value is an array or a row.
+    Snapshot(Row<'a>),
 }
 
 impl<'a, 's> Scope<'a, 's> {
@@ -202,10 +205,14 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Or(operands) => any(operands, |operand| self.holds(operand)).map(Value::Bool),
             Kind::Negative(inner) => arithmetic(Arithmetic::Subtract, Value::Integer(0), self.value(inner)?),
             Kind::Binary(operator, operands) => self.binary(operator, operands),
-            Kind::If(operands) => {
-                let [condition, then, otherwise] = &**operands;
-                let branch = if self.holds(condition)? { then } else { otherwise };
-                self.value(branch)
+            Kind::If(_) => {
+                let (branches, otherwise) = expression.branches();
+                for [condition, then] in branches {
+                    if self.holds(condition)? {
+                        return self.value(then);
+                    }
+                }
+                self.value(otherwise)
             }
         }
     }
@@ -270,7 +277,7 @@ impl<'a, 's> Scope<'a, 's> {
     }
 
     /// Evaluates a local name, a variable, a constant or a definition. Returns `None` for any other name.
-    fn declared(&mut self, name: &'a str) -> Option<Outcome<Value<'a>>> {
+    pub(crate) fn declared(&mut self, name: &'a str) -> Option<Outcome<Value<'a>>> {
         let declarations = self.interpreter.declarations;
         if let Some(value) = self.local(name) {
             Some(value)
@@ -345,6 +352,10 @@ impl<'a, 's> Scope<'a, 's> {
 
     /// Evaluates an element of an array or of a sequence.
     fn indexed(&mut self, base: &'a Expression, indices: &'a [Expression]) -> Outcome<Value<'a>> {
+        if let Some(row) = self.snapshot(base) {
+            let indices = self.values(indices)?;
+            return self.read_in(&row, &indices);
+        }
         if let Some(array) = self.array(base, 0)? {
             let place = self.interpreter.place(array, &self.values(indices)?)?;
             return self.current(&place);
@@ -486,7 +497,7 @@ impl<'a, 's> Scope<'a, 's> {
                 }
             };
             return any(&self.bindings, |binding| match &binding.role {
-                Role::Let => Ok(false),
+                Role::Let | Role::Snapshot(_) => Ok(false),
                 Role::Argument(declared) if !may_equal(declared) => Ok(false),
                 Role::Chosen | Role::Argument(_) => Ok(binding.value.clone()? == *value),
             });
@@ -498,7 +509,7 @@ impl<'a, 's> Scope<'a, 's> {
         }
         let ty = Type::Component(self.interpreter.architecture.components[component].ty.name);
         any(&self.bindings, |binding| match &binding.role {
-            Role::Let => Ok(false),
+            Role::Let | Role::Snapshot(_) => Ok(false),
             Role::Argument(declared)
                 if *declared != ty && *declared != Type::Optional(Box::new(ty.clone())) =>
             {

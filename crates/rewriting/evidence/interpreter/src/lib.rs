@@ -32,6 +32,7 @@ mod expression;
 mod formula;
 mod history;
 mod liveness;
+mod loops;
 mod sequential;
 mod state;
 mod step;

@@ -17,8 +17,6 @@ pub(crate) struct Step<'a> {
     pub(crate) label: Label<'a>,
     /// The possible next states within the bounds; `None` for a runtime error.
     pub(crate) targets: Option<Vec<State<'a>>>,
-    /// Whether a block reads what it has assigned. The step may then have a runtime error in place of its outcomes.
-    pub(crate) reads_assigned: bool,
     /// Whether an argument or some outcome exceeds the bounds. Only then can the list of targets be empty.
     pub(crate) exceeds_bounds: bool,
     /// The next states of a step whose writes beyond the bounds change nothing. An instance may have it, or cut it.
@@ -26,18 +24,9 @@ pub(crate) struct Step<'a> {
 }
 
 impl Step<'_> {
-    /// Whether the language requires or allows a runtime error.
-    pub(crate) fn may_fail(&self) -> bool {
-        self.targets.is_none() || self.reads_assigned
+    pub(crate) fn fails(&self) -> bool {
+        self.targets.is_none()
     }
-}
-
-/// The result of running the blocks of a step.
-#[derive(Default)]
-struct Execution<'a> {
-    writes: Vec<Write<'a>>,
-    /// See [`Step::reads_assigned`].
-    reads_assigned: bool,
 }
 
 /// The identity of a step.
@@ -221,18 +210,17 @@ impl<'a, 's> Steps<'a, 's> {
     }
 
     /// Runs the blocks of the participants.
-    fn execution(&self, label: &Label<'a>, transitions: &[&Transition<'a>]) -> Outcome<Execution<'a>> {
-        let mut whole = Execution::default();
+    fn execution(&self, label: &Label<'a>, transitions: &[&Transition<'a>]) -> Outcome<Vec<Write<'a>>> {
+        let mut writes = Vec::new();
         for (&Participant { component, .. }, transition) in label.participants.iter().zip(transitions) {
-            let part =
-                Scope::new(self.interpreter, self.state, Some(component)).take(component, transition)?;
-            whole.writes.extend(part.writes);
-            whole.reads_assigned |= part.reads_assigned;
+            writes.extend(
+                Scope::new(self.interpreter, self.state, Some(component)).take(component, transition)?,
+            );
         }
-        Ok(whole)
+        Ok(writes)
     }
 
-    fn add(&mut self, label: &Label<'a>, execution: Outcome<Execution<'a>>) -> Outcome<()> {
+    fn add(&mut self, label: &Label<'a>, execution: Outcome<Vec<Write<'a>>>) -> Outcome<()> {
         let interpreter = self.interpreter;
         interpreter.tick()?;
         let mut arguments = label.parameters.iter().zip(&label.arguments);
@@ -240,18 +228,15 @@ impl<'a, 's> Steps<'a, 's> {
         let mut step = Step {
             label: label.clone(),
             targets: None,
-            reads_assigned: false,
             exceeds_bounds: has_large_argument,
             optional_targets: Vec::new(),
         };
 
-        if let Some(Execution { writes, reads_assigned }) = unless_fault(execution)? {
-            step.reads_assigned = reads_assigned;
-
+        if let Some(writes) = unless_fault(execution)? {
             // A step that chooses from a type without values is not enabled.
             let targets = interpreter.apply(&writes, self.state, &label.arguments, self.expected)?;
             if targets.is_empty() {
-                return if reads_assigned { Err(deferred_fault()) } else { Ok(()) };
+                return Ok(());
             }
             let targets =
                 targets.into_iter().map(|target| interpreter.with_history(target, false)).try_collect()?;
@@ -265,7 +250,7 @@ impl<'a, 's> Steps<'a, 's> {
                 let Effect::OneOf(values) = effect else { return false };
                 values.iter().all(|value| value == interpreter.read(place, self.state))
             };
-            if is_cut && !has_large_argument && !reads_assigned && beyond.iter().all(changes_nothing) {
+            if is_cut && !has_large_argument && beyond.iter().all(changes_nothing) {
                 step.optional_targets =
                     interpreter.apply(&within, self.state, &label.arguments, self.expected)?;
             }
@@ -286,30 +271,30 @@ impl<'a> Scope<'a, '_> {
     }
 
     /// Runs a transition that is ready: first its block, and then its arrow.
-    fn take(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<Execution<'a>> {
+    fn take(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<Vec<Write<'a>>> {
         let is_enabled = self.all_hold(transition.guard)?;
         assert!(is_enabled, "the transition is ready");
 
-        let mut execution = self.run_step(transition.block)?;
+        let mut writes = self.run_step(transition.block)?;
         if let Some(target) = transition.to {
             let place = self.interpreter.place(Variable { owner: Some(owner), name: "state" }, &[])?;
-            store(place, Value::symbol(target), &mut execution.writes)?;
+            store(place, Value::symbol(target), &mut writes)?;
         }
-        Ok(execution)
+        Ok(writes)
     }
 
     /// Runs the outermost block of a step.
-    fn run_step(&mut self, block: Option<&'a Block>) -> Outcome<Execution<'a>> {
+    fn run_step(&mut self, block: Option<&'a Block>) -> Outcome<Vec<Write<'a>>> {
         let mut writes = Vec::new();
         self.run(block, &mut writes)?;
-        Ok(Execution { writes, reads_assigned: self.progress.has_read_assigned.get() })
+        Ok(writes)
     }
 
     /// Runs the statements of a block in order, and appends their writes. Outside the block, these are visible only
-    /// after the enclosing statement, so the iterations of a loop are simultaneous.
-    fn run(&mut self, block: Option<&'a Block>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
+    /// after the enclosing statement or iteration.
+    pub(crate) fn run(&mut self, block: Option<&'a Block>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
         let outer_bindings = self.bindings.len();
-        let outer_writes = self.progress.writes.borrow().len();
+        let outer_writes = self.progress.time();
         for statement in block.into_iter().flat_map(|block| &block.statements) {
             let earlier = writes.len();
             self.execute(&statement.kind, writes)?;
@@ -344,6 +329,9 @@ impl<'a> Scope<'a, '_> {
                 }
             }
             StatementKind::Assert(condition) => self.holds(condition)?.then_some(()).ok_or(Halt::Fault),
+            StatementKind::Let(name, expression) if let Some(row) = self.row(expression)? => {
+                self.bind_snapshot(text(name), row)
+            }
             StatementKind::Let(name, expression) => {
                 let value = Ok(self.value(expression)?);
                 self.bindings.push(Binding { name: text(name), value, role: Role::Let });
@@ -359,9 +347,7 @@ impl<'a> Scope<'a, '_> {
                 }
                 self.run(otherwise.as_ref(), writes)
             }
-            StatementKind::For(binder, block) => {
-                self.for_each(binder, &mut |scope| scope.run(Some(block), writes))
-            }
+            StatementKind::For(binder, block) => self.run_loop(binder, block, writes),
         }
     }
 

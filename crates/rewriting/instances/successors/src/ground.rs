@@ -8,6 +8,7 @@
 //! the types exclude them.
 
 mod arithmetic;
+mod lets;
 mod numbers;
 mod terms;
 
@@ -30,9 +31,6 @@ use paramcheck_rewriting_protocol::temporal::Label;
 use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use terms::{Grounder, Term};
-
-/// The maximum depth of the value of a `let`, in which earlier ones are expanded. It bounds the recursion.
-const MAX_LET_DEPTH: usize = 400;
 
 /// The maximum number of commands into which `each` divides one.
 const MAX_PARTS: usize = 1 << 12;
@@ -96,6 +94,7 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<(Commands, V
         instance.protocol.sorts.iter().map(|sort| if sort.is_ordered { Sort::Ordered } else { Sort::Opaque });
     let system = Commands {
         sorts: sorts.collect(),
+        definitions: grounder.definitions,
         is_terminated: is_terminated(instance, budget)?,
         ..Commands::new(slots, Command::new(FALSE, Vec::new()), commands)
     };
@@ -352,15 +351,7 @@ impl Grounder<'_> {
                 }
 
                 Statement::Fail(..) => faults.push(TRUE),
-                Statement::Let(local, value) => {
-                    self.magnitudes.insert(local.id, self.magnitude(value));
-                    let Term { value, fault } = self.term(value)?;
-                    if is_deeper(&value, MAX_LET_DEPTH) {
-                        return Err(NotBuilt::TooLarge("nested operations in a `let`"));
-                    }
-                    self.bind(local.id, value);
-                    faults.push(fault);
-                }
+                Statement::Let(local, value) => faults.push(self.let_statement(local, value)?),
 
                 Statement::If(condition, then, otherwise) => {
                     let Term { value, fault } = self.term(condition)?;
@@ -399,8 +390,4 @@ impl Grounder<'_> {
         self.choices.push(Choice { values, is_needed });
         variable(VariableId::new(self.slots.len() + self.choices.len() - 1))
     }
-}
-
-fn is_deeper(expression: &Expression, depth: usize) -> bool {
-    depth == 0 || expression.operands().iter().any(|operand| is_deeper(operand, depth - 1))
 }

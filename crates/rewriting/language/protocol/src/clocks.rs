@@ -233,7 +233,7 @@ impl Clock {
         Some(total)
     }
 
-    /// Checks an ideal block, in which each `let` has been expanded.
+    /// Checks an ideal block.
     fn check_block(&mut self, protocol: &Protocol, block: &[Statement]) -> Checked {
         for (position, statement) in block.iter().enumerate() {
             match statement {
@@ -247,6 +247,9 @@ impl Clock {
                         Some(value) => self.check_stored(protocol, place, value)?,
                         None => return Err(place.span),
                     }
+                }
+                Statement::Let(name, value) if Statement::uses(&block[position + 1..], name.id) => {
+                    self.check_expression(protocol, value)?;
                 }
                 // Only its runtime errors remain.
                 Statement::Let(_, value) => {

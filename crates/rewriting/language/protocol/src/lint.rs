@@ -4,7 +4,6 @@
 //! change a protocol, so this module is not part of the trusted base.
 
 pub(crate) mod binders;
-pub(crate) mod loops;
 mod shapes;
 
 use paramcheck_rewriting_rules::lint::unused_fairness;
@@ -29,7 +28,7 @@ fn visit_all(protocol: &Protocol, each: &mut impl FnMut(&Expr)) {
 /// Warns about unused fairness, about types without links, about variables that are never read, and about those that
 /// have one constant value.
 pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic> {
-    let mut read = FxHashSet::default();
+    let mut read: FxHashSet<_> = protocol.names.forwarded.iter().copied().collect();
     visit_all(protocol, &mut |expression| read.extend(expression.kind.variable()));
 
     let mut varying: FxHashSet<_> =

@@ -20,6 +20,7 @@ mod fields;
 mod hints;
 mod interactions;
 mod intervals;
+mod lets;
 mod numbers;
 mod source;
 mod steps;
@@ -44,7 +45,7 @@ use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 pub use source::{Digit, Source};
 
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
@@ -127,6 +128,8 @@ pub struct Translation<'a> {
     /// A formula that holds unless a state is [excluded](Protocol::excluded).
     assumed: Formula,
     locals: FxHashMap<LocalId, Cases>,
+    /// Those of them that have one case for each constant; see `lets`.
+    merged: FxHashSet<LocalId>,
     names: usize,
     /// The part of the model that is being translated, as messages name it.
     part: String,
@@ -246,6 +249,7 @@ impl<'a> Translation<'a> {
             faults: Vec::new(),
             assumed: Formula::constant(true),
             locals: FxHashMap::default(),
+            merged: FxHashSet::default(),
             names: 0,
             part: "the initial condition".to_owned(),
             budget: budget.clone(),

@@ -38,7 +38,7 @@ enum Outcome {
     Fault,
 }
 
-/// The comparison of a model says nothing, because of a limit or of a stale read.
+/// The comparison of a model says nothing, because of a limit.
 struct Skipped;
 
 /// Expressions whose types change if a number becomes a parameter, or if `x` and `y` become `nat`.
@@ -170,7 +170,6 @@ impl Side<'_> {
         for step in self.interpreter.steps(state, &self.interpreter.known(state)).map_err(|_| Skipped)? {
             let name = instance.step_name(state, &step);
             match step.target {
-                Err(fault) if fault.problem.contains("read after it is assigned") => return Err(Skipped),
                 Ok(target) if !self.holds(self.overflow, &target)? => {
                     steps.insert((name, Outcome::State(self.valuation(&target))), Some(target))
                 }

@@ -19,11 +19,8 @@ pub struct Exploration {
     pub states: usize,
     /// Whether every such state was evaluated.
     pub is_complete: bool,
-    /// The safety properties that some state violates. A state whose steps all exceed the bounds is no deadlock. Blocks
-    /// run in order, and reading an assigned variable does not count as a runtime error.
+    /// The safety properties that some state violates. A state whose steps all exceed the bounds is no deadlock.
     pub violated: BTreeSet<String>,
-    /// Whether some step reads a variable that it has assigned. The language allows a runtime error then.
-    pub reads_assigned: bool,
 }
 
 impl Lowering<'_> {
@@ -66,12 +63,11 @@ fn evaluate<'a>(
     found: &mut Exploration,
 ) -> Outcome<Vec<State<'a>>> {
     let steps = interpreter.steps(state, 0)?;
-    found.reads_assigned |= steps.iter().any(|step| step.reads_assigned);
 
     for (&name, goal) in properties {
         let is_new_violation = match goal {
             _ if found.violated.contains(name) => false,
-            Goal::Safety(Violation::Fault) => steps.iter().any(|step| step.targets.is_none()),
+            Goal::Safety(Violation::Fault) => steps.iter().any(|step| step.fails()),
             Goal::Safety(Violation::Condition(_)) => Scope::new(interpreter, state, None).violates(name)?,
             Goal::Temporal(_) => false,
         };

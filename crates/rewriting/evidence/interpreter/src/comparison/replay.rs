@@ -97,7 +97,7 @@ impl<'a> Pair<'a> {
     fn confirm_violation(&self, name: &'a str, violation: &Violation, state: &State) -> Compared {
         let decoded = self.decoder.state(&self.lowered.spread(state));
         let is_violated = match violation {
-            Violation::Fault => self.written.has_step(&decoded, |step| step.may_fail())?,
+            Violation::Fault => self.written.has_step(&decoded, |step| step.fails())?,
             Violation::Condition(_) => Scope::new(&self.written, &decoded, None).violates(name)?,
         };
         if is_violated { Ok(()) } else { Err(self.mismatch(format!("disagrees about `{name}`"), state)) }

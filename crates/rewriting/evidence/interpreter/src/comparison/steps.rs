@@ -55,7 +55,7 @@ impl<'a> Pair<'a> {
         let source = self.decoder.state(state);
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
-        let Edges { required, optional } = self.written_edges(&source, None, &lowered)?;
+        let Edges { required, optional } = self.written_edges(&source, None)?;
 
         if let Some(edge) = required.difference(&lowered).next() {
             return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
@@ -75,8 +75,7 @@ impl<'a> Pair<'a> {
     pub(super) fn confirm_step(&self, state: &instance::State, step: &semantics::Step) -> Compared {
         let edge = self.lowered_edge(&self.decoder.state(state), step);
         let source = self.decoder.state(&self.lowered.spread(state));
-        let lowered = BTreeSet::from([edge.clone()]);
-        let Edges { required, optional } = self.written_edges(&source, Some(&edge), &lowered)?;
+        let Edges { required, optional } = self.written_edges(&source, Some(&edge))?;
         if required.contains(&edge) || optional.contains(&edge) {
             return Ok(());
         }
@@ -104,29 +103,24 @@ impl<'a> Pair<'a> {
 
         let source = self.decoder.state(state);
         if self.holds(protocol.value_sorts.cut.as_ref(), state)?
-            && !self.written.has_step(&source, |step| step.exceeds_bounds || step.may_fail())?
+            && !self.written.has_step(&source, |step| step.exceeds_bounds || step.fails())?
         {
             return Err(self.mismatch("cuts a step that does not exist", state));
         }
         if !self.is_open(state)?
-            && self.written.steps(&source, MARGIN)?.iter().any(|step| step.exceeds_bounds && !step.may_fail())
+            && self.written.steps(&source, MARGIN)?.iter().any(|step| step.exceeds_bounds && !step.fails())
         {
             return Err(self.mismatch("overlooks a step beyond the bounds", state));
         }
         Ok(())
     }
 
-    /// Returns the steps of the text. One that reads what it has assigned may fail instead, if it does so in `lowered`.
-    fn written_edges(
-        &self,
-        source: &State<'a>,
-        recorded: Option<&Edge<'a>>,
-        lowered: &BTreeSet<Edge<'a>>,
-    ) -> Compared<Edges<'a>> {
+    /// Returns the steps of the text.
+    fn written_edges(&self, source: &State<'a>, recorded: Option<&Edge<'a>>) -> Compared<Edges<'a>> {
         let mut edges = Edges::default();
         let expected = recorded.and_then(|edge| edge.target.as_deref());
         for step in self.written.steps_among(source, 0, recorded.map(|edge| &edge.label), expected)? {
-            let Step { label, targets, optional_targets, reads_assigned, .. } = step;
+            let Step { label, targets, optional_targets, .. } = step;
             let label = Recorded {
                 action: label.action,
                 arguments: flat_arguments(&label).collect(),
@@ -135,12 +129,7 @@ impl<'a> Pair<'a> {
             let edge = Edge { label, source: source.clone(), target: None };
             let outcomes = targets.map_or(vec![None], |targets| targets.into_iter().map(Some).collect());
             let leading_to = |target| Edge { target, ..edge.clone() }.canonical();
-            if reads_assigned && lowered.contains(&leading_to(None)) {
-                // The runtime error may also be that of another transition with the same label.
-                edges.optional.extend(outcomes.into_iter().chain([None]).map(leading_to));
-            } else {
-                edges.required.extend(outcomes.into_iter().map(leading_to));
-            }
+            edges.required.extend(outcomes.into_iter().map(leading_to));
             edges.optional.extend(optional_targets.into_iter().map(Some).map(leading_to));
         }
         Ok(edges)

@@ -102,7 +102,7 @@ fn random_arrays_keep_their_meaning() {
     }
 }
 
-/// The interpreter executes the statements in order. The lowered step must have the same result, or a runtime error.
+/// The interpreter executes the statements in order. The lowered step must have the same result.
 #[test]
 fn random_blocks_run_in_order() {
     let mut compared = 0;
@@ -121,68 +121,73 @@ fn random_blocks_run_in_order() {
 }
 
 #[test]
-fn reading_an_assigned_place_is_a_runtime_error() {
+fn a_statement_sees_every_earlier_assignment() {
     let common = "type R = {a, b: bool}; system P, P; var x, y: nat = 0; var m[nat]: nat = 0;
         component P { var n: 0..2 = 1; var s: seq of bool = []; var t: set of P = {}; var r: R = {a: true, b: true}; var row[nat]: nat = 0; }
         var done: bool = false; def inc(e: P) = e.n + 1; def next(k: 0..2) = k + 1; def get(e: P) = e.n;";
-    for (is_stale, block) in [
-        (true, "p.n -= 1; q.n += 1;"),
-        (true, "p.n := 0; q.n := 2 - q.n;"),
-        (false, "for j in P { j.s += true; } p.s := take(p.s, 1);"),
-        (true, "for j in P { if j.r.a { j.s += true; } } p.s := take(p.s, 1);"),
-        (true, "p.s := []; for j in P { j.s += true; }"),
-        (true, "if p.n == 0 { } else { let e = p; e.n := 0; } q.n += 1;"),
-        (true, "p.t += p; q.t := q.t - {q};"),
-        (true, "p.r.a := false; q.r := {a: q.r.b, b: q.r.a};"),
-        (true, "m[x + 9] := 1; m[y + 9] += 1;"),
-        (true, "p.row := m; q.row[x + 1] += 1;"),
-        (false, "let rest = take(p.s, 1); for j in P { j.s += true; } p.s := rest;"),
-        (false, "let old = q.n; p.n -= 1; q.n := old + 1;"),
-        (false, "let both = {k: q.n + 1}; p.n -= 1; q.n := both.k;"),
-        (true, "let k = q; p.n -= 1; k.n := q.n + 1;"),
-        (true, "p.n -= 1; q.n := inc(q);"),
-        (true, "p.n -= 1; q.n := next(get(q));"),
-        (true, "p.row[0] += 1; q.row[0] := (q).row[0] + 1;"),
-        (false, "for j in P { j.n += 1; } for j in P { if j == p { j.n := p.n - 1; } }"),
-        (true, "for j in P { if j.r.a { j.n += 1; } } for j in P { if j == p { j.n := p.n - 1; } }"),
-        (false, "p.row := m; p.row[x + 1] += 1;"),
-        (false, "p.n := 2; let unused = q.n;"),
-        (false, "let old = q.t; p.t += p; q.t := {j in old: j != q};"),
-        (true, "p.n -= 1; q.n := q.n;"),
-        (true, "p.n -= 1; if q.n == 1 { q.n := 2; }"),
-        (true, "p.n -= 1; if q.n == 0 { } else if !done { q.n := 2; }"),
-        (true, "p.n := 2; for j in P { if j.n == 1 { j.n := 0; } }"),
-        (true, "p.n := 2; for j in P { if get(j) == 1 { j.r.a := false; } }"),
-        (true, "p.n := 2; assert q.n == 1;"),
-        (true, "p.t += p; let old = q.t; q.t := old;"),
-        (true, "p.n := 2; p.r.a := exists j in P: j.r.b & j.n == 2;"),
-        (true, "for j in P { j.n := 2; j.r.a := p.n == 1; }"),
-        (false, "for j in P { j.r.a := p.n == 1; j.n := 2; }"),
-        (false, "p.n := 2; p.r.a := forall j in P: j == p | j.n == 2;"),
-        (false, "let old = p.t; p.t := q.t; q.t := old;"),
-        (false, "p.n := 2; for j in P { if j != p & j.n == 1 { j.n := 0; } }"),
-        (false, "for j in P { if j.n == 1 { j.n := 0; } } p.n := 2;"),
-        (false, "p.n -= 1; if !done { q.n := 2; } else if q.n == 1 { } q.n := 0;"),
-        (false, "let old = p.n; p.n := q.n; q.n := old;"),
-        (false, "let old = get(p); p.n := get(q); q.n := (old);"),
-        (false, "let old = m[x]; m[x] := m[y]; m[y] := old;"),
-        (false, "let low = p.n - 1; p.n := low; if p == q { p.n := low + 2; }"),
-        (false, "let n = 1; p.n := 0; q.n := n + 1;"),
-        (false, "if p != q { p.n -= 1; q.n += 1; }"),
-        (false, "if p == q { } else { p.n -= 1; } q.n += 1;"),
-        (false, "for j in P { if j left of p { j.s += true; } } p.s += false;"),
-        (false, "p.n += 1; q.n := 0;"),
-        (false, "p.t += p; q.t -= q;"),
-        (false, "p.r.a := false; q.r.b := !q.r.b;"),
-        (false, "m[x + 1] := 1; m[y + 2] += 1;"),
+    for block in [
+        "p.n -= 1; q.n += 1;",
+        "p.n := 0; q.n := 2 - q.n;",
+        "for j in P { j.s += true; } p.s := take(p.s, 1);",
+        "for j in P { if j.r.a { j.s += true; } } p.s := take(p.s, 1);",
+        "p.s := []; for j in P { j.s += true; }",
+        "if p.n == 0 { } else { let e = p; e.n := 0; } q.n += 1;",
+        "p.t += p; q.t := q.t - {q};",
+        "p.r.a := false; q.r := {a: q.r.b, b: q.r.a};",
+        "m[x + 9] := 1; m[y + 9] += 1;",
+        "p.row := m; q.row[x + 1] += 1;",
+        "let rest = take(p.s, 1); for j in P { j.s += true; } p.s := rest;",
+        "let old = q.n; p.n -= 1; q.n := old + 1;",
+        "let both = {k: q.n + 1}; p.n -= 1; q.n := both.k;",
+        "let k = q; p.n -= 1; k.n := q.n + 1;",
+        "p.n -= 1; q.n := inc(q);",
+        "p.n -= 1; q.n := next(get(q));",
+        "p.row[0] += 1; q.row[0] := (q).row[0] + 1;",
+        "for j in P { j.n += 1; } for j in P { if j == p { j.n := p.n - 1; } }",
+        "for j in P { if j.r.a { j.n += 1; } } for j in P { if j == p { j.n := p.n - 1; } }",
+        "p.row := m; p.row[x + 1] += 1;",
+        "p.n := 2; let unused = q.n;",
+        "let old = q.t; p.t += p; q.t := {j in old: j != q};",
+        "p.n -= 1; q.n := q.n;",
+        "p.n -= 1; if q.n == 1 { q.n := 2; }",
+        "p.n -= 1; if q.n == 0 { } else if !done { q.n := 2; }",
+        "p.n := 2; for j in P { if j.n == 1 { j.n := 0; } }",
+        "p.n := 2; for j in P { if get(j) == 1 { j.r.a := false; } }",
+        "p.n := 2; assert q.n == 1;",
+        "p.t += p; let old = q.t; q.t := old;",
+        "p.n := 2; p.r.a := exists j in P: j.r.b & j.n == 2;",
+        "for j in P { j.r.a := p.n == 1; j.n := 2; }",
+        "p.n := 2; p.r.a := forall j in P: j == p | j.n == 2;",
+        "let old = p.t; p.t := q.t; q.t := old;",
+        "p.n := 2; for j in P { if j != p & j.n == 1 { j.n := 0; } }",
+        "for j in P { if j.n == 1 { j.n := 0; } } p.n := 2;",
+        "p.n -= 1; if !done { q.n := 2; } else if q.n == 1 { } q.n := 0;",
+        "let old = p.n; p.n := q.n; q.n := old;",
+        "let old = get(p); p.n := get(q); q.n := (old);",
+        "let old = m[x]; m[x] := m[y]; m[y] := old;",
+        "let low = p.n - 1; p.n := low; if p == q { p.n := low + 2; }",
+        "let n = 1; p.n := 0; q.n := n + 1;",
+        "if p != q { p.n -= 1; q.n += 1; }",
+        "if p == q { } else { p.n -= 1; } q.n += 1;",
+        "for j in P { if j left of p { j.s += true; } } p.s += false;",
+        "p.n += 1; q.n := 0;",
+        "p.t += p; q.t -= q;",
+        "p.r.a := false; q.r.b := !q.r.b;",
+        "m[x + 1] := 1; m[y + 2] += 1;",
+        "for j in P { p.t += j; } p.r.a := q in p.t;",
+        "for j in other P { j.n := any; } q.n := 0; p.r.a := p.n == 1;",
+        "p.n := any; if p != q { q.n += 1; }",
+        "p.s += true; q.s := tail(q.s); p.s := tail(p.s); p.r.a := head(q.s);",
+        "x += 1; x -= 1; x += 2; m[x] := x; y := m[x - 1];",
+        "for i in 0..2 { m[i + 1] := m[i] + 1; }",
+        "let old = m; for i in 0..2 { m[i + 1] := old[i] + 1; } y := old[1] + m[1];",
+        "let old = p.row; p.row := m; q.row[0] += 1; m := old;",
+        "let old = p.s; for i in 0..1 { p.s := append(old, i == 0); }",
+        "for i in 0..1, j in P { j.n := (j.n + i + p.n) % 3; }",
+        "for j in P, i in 0..1 { j.n := (j.n + i + 1) % 3; }",
     ] {
         let text = format!("{common} action go(p, q: P) when !done {{ {block} done := true; }}");
         assert!(validate(block, &text), "{block}");
-
-        let fails = with_lowering(&text, &text, |lowering| {
-            with_first_steps(lowering, |_, _, steps| steps.iter().any(|step| step.target.is_err()))
-        });
-        assert_eq!(fails, Some(is_stale), "{block}");
     }
 }
 

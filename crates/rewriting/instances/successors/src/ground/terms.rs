@@ -10,7 +10,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_program::command::Choice;
 use paramcheck_program::expression::logic::{all, any, branch, not};
 use paramcheck_program::expression::terms::{FALSE, TRUE, is, minus, number, plus, variable};
-use paramcheck_program::expression::{Expression, Operator};
+use paramcheck_program::expression::{Definition, DefinitionId, Expression, Operator};
 use paramcheck_program::query::{Condition, Demand};
 use paramcheck_program::triple::{CounterId, LocationId};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
@@ -55,6 +55,8 @@ pub(super) struct Grounder<'a> {
     pub(super) locals: Vec<Expression>,
     /// A bound on the magnitude of each name that the current command has bound by `let`.
     pub(super) magnitudes: BTreeMap<LocalId, i64>,
+    /// The values of `let` that the commands so far share.
+    pub(super) definitions: IndexVec<DefinitionId, Definition>,
     /// The choices of the current command.
     pub(super) choices: Vec<Choice>,
     /// The value of `deadlock`.
@@ -83,6 +85,7 @@ impl<'a> Grounder<'a> {
             slots,
             locals: Vec::new(),
             magnitudes: BTreeMap::new(),
+            definitions: IndexVec::new(),
             choices: Vec::new(),
             deadlock: FALSE,
             budget,

@@ -39,6 +39,10 @@ impl Numerals {
             *condition = numerals.rewritten(condition);
         }
 
+        for definition in structure.definitions.iter_mut() {
+            definition.value = numerals.rewritten(&definition.value);
+        }
+
         for triple in structure.triples.iter_mut() {
             triple.guard = numerals.rewritten(&triple.guard);
             for assignment in &mut triple.assignments {
@@ -93,6 +97,7 @@ impl Numerals {
             Expression::Binary(operator, both) => {
                 Expression::binary(*operator, self.rewritten(&both[0]), self.rewritten(&both[1]))
             }
+            Expression::Atom(Reference::Defined(_) | Reference::Truth(_)) => old.clone(),
             Expression::Not(inner) => not(self.rewritten(inner)),
             Expression::All(_) => all(operands),
             Expression::Any(_) => any(operands),

@@ -17,6 +17,7 @@ pub(super) mod confinement;
 mod facts;
 mod faults;
 mod integers;
+mod lets;
 pub(super) mod numbers;
 mod numerals;
 mod steps;
@@ -26,6 +27,7 @@ use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
 use paramcheck_text::source::Span;
+use rustc_hash::FxHashSet;
 
 use crate::lower::values::expression::{Lowering, MAX_DEPTH, conjunction, too_large};
 use crate::lower::values::value::Measure;
@@ -118,6 +120,11 @@ struct Encoder<'a> {
     facts: Facts<'a>,
     /// The variables whose assignments are reduced to their faults.
     frozen: &'a [VariableId],
+    /// Whether the step [has a long chain](numbers::has_long_chain) of successors. The types of its numbers then record
+    /// which of them exist, so that no prover has to derive that.
+    has_long_chain: bool,
+    /// The names of the `let` statements that have not been expanded.
+    kept: FxHashSet<LocalId>,
     /// A number above the ids of all local names.
     locals: usize,
     work: usize,
@@ -131,8 +138,16 @@ type Encode<'a> = fn(&mut Encoder<'a>, &Expr) -> Lowering<Expr>;
 impl<'a> Encoder<'a> {
     /// Creates an encoder whose new names differ from `locals`, and from those that `expression` binds.
     fn new(protocol: &'a Protocol, locals: &[Local], expression: &Expr) -> Self {
-        let mut encoder =
-            Encoder { protocol, facts: Facts::new(protocol), frozen: &[], locals: 0, work: 0, depth: 0 };
+        let mut encoder = Encoder {
+            protocol,
+            facts: Facts::new(protocol),
+            frozen: &[],
+            has_long_chain: false,
+            kept: FxHashSet::default(),
+            locals: 0,
+            work: 0,
+            depth: 0,
+        };
         locals.iter().for_each(|local| encoder.reserve(local));
         encoder.reserve_names(expression);
         encoder
@@ -287,7 +302,7 @@ impl<'a> Encoder<'a> {
 
         let first = branches.remove(0);
         Ok(match branches.pop() {
-            Some(second) if self.can_fault(&encoded) || !is_same(&first, &second, &[]) => {
+            Some(second) if self.can_fault(&encoded) || !are_interchangeable(&first, &second) => {
                 choice(encoded, first, second)
             }
             _ => first,
@@ -373,4 +388,19 @@ fn choice(test: Expr, then: Expr, otherwise: Expr) -> Expr {
     let ty = then.ty.join(&otherwise.ty).expect("the branches are compatible");
     let span = otherwise.span;
     Expr::new(ExprKind::If(Box::new([test, then, otherwise])), ty, span)
+}
+
+/// Whether either of two encoded expressions can replace the other. The type of a part may record what follows from the
+/// conditions around it, such as that an index is in range or that a successor exists. It then decides whether there is a fault.
+fn are_interchangeable(left: &Expr, right: &Expr) -> bool {
+    let types = |expression: &Expr| {
+        let mut types = Vec::new();
+        expression.visit(&mut |part| {
+            if !matches!(part.kind, ExprKind::Constant(_)) {
+                types.push(part.ty.clone());
+            }
+        });
+        types
+    };
+    is_same(left, right, &[]) && types(left) == types(right)
 }

@@ -20,7 +20,6 @@ use crate::lower::declarations::architecture::{atoms, states};
 use crate::lower::declarations::assumptions::{allow_all_sizes, always_occurs};
 use crate::lower::declarations::value_sorts::variables;
 use crate::lower::steps::history::LONGER;
-use crate::lower::steps::stale;
 use crate::model::Protocol;
 use crate::model::value_sorts::{INT, NAT};
 
@@ -79,10 +78,7 @@ impl Slice {
 fn without_data(model: &Model, whole: &Protocol) -> Option<(Model, Omitted)> {
     let mut syntax = statistics::without(model, &statistics::candidates(whole));
     let mut names = remove_unreachable(&mut syntax);
-    if !has_only_plain_transitions(&syntax)
-        || has_stale_tests(whole, &names)
-        || !has_harmless_data(whole, &names)
-    {
+    if !has_only_plain_transitions(&syntax) || !has_harmless_data(whole, &names) {
         return None;
     }
 
@@ -110,9 +106,8 @@ fn without_statistics(model: &Model, whole: &Protocol, constants: &Constants) ->
             continue;
         }
 
-        statistics::retain_with_same_tests(&mut candidates, model, whole, constants);
-        if candidates.len() < count {
-            continue;
+        if !statistics::keeps_failing_tests(&candidates, model, whole, constants) {
+            break;
         }
 
         let mut names: FxHashSet<_> = candidates.iter().map(|candidate| candidate.name.to_owned()).collect();
@@ -186,20 +181,6 @@ fn has_only_plain_transitions(model: &Model) -> bool {
     };
 
     model.items.iter().all(is_allowed) && atoms(model).all(|atom| atom.values.is_empty())
-}
-
-/// Whether some step tests for a stale read. No instance has one of the `unreachable` types.
-fn has_stale_tests(whole: &Protocol, unreachable: &[String]) -> bool {
-    let actions = whole.actions.iter().map(|action| action.arrow.as_ref());
-    let arrows = actions.chain(whole.port_transitions.iter().map(|transition| Some(&transition.arrow)));
-    for (arrow, block) in arrows.zip_eq(statistics::ideal_blocks(whole)) {
-        let is_absent =
-            arrow.is_some_and(|arrow| unreachable.contains(&whole.architecture.types[arrow.owner].name));
-        if !is_absent && stale::has_tests(block) {
-            return true;
-        }
-    }
-    false
 }
 
 /// Whether the parameters and the variables have values in every instance. No instance has one of the `unreachable` types.

@@ -6,8 +6,9 @@ pub(crate) mod faults;
 pub(crate) mod forwarding;
 pub mod hints;
 pub mod history;
+mod loops;
 pub(crate) mod procedures;
-pub(crate) mod stale;
+mod snapshots;
 pub(crate) mod statement;
 pub(crate) mod temporal;
 
@@ -171,6 +172,7 @@ pub(crate) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
         });
     }
     lowerer.protocol.properties.sort_by_key(|property| property.span);
+    lowerer.protocol.names.forwarded = lowerer.scope.forwarded;
     report.extend(lowerer.scope.warnings);
 }
 
@@ -607,14 +609,9 @@ impl<'a> Lowerer<'a> {
 
     /// Adds the cases of the action or transition at `span`, one for each choice of the variants of its parameters. `lower`
     /// lowers one, and leaves its parameters in scope.
-    fn add_action(
-        &mut self,
-        span: Span,
-        lower: impl Fn(&mut Scope<'a>, &Protocol) -> Lowering<Action>,
-    ) -> Lowering<()> {
-        let protocol = &*self.protocol;
+    fn add_action(&mut self, span: Span, lower: impl Fn(&mut Scope<'a>) -> Lowering<Action>) -> Lowering<()> {
         let mut cases = self.scope.by_cases(span, |scope| {
-            let action = lower(scope, protocol)?;
+            let action = lower(scope)?;
             Ok((action, signature(scope)))
         })?;
 
@@ -744,10 +741,10 @@ impl<'a> Lowerer<'a> {
                 StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
             };
             let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
-            return self.add_action(span, |scope, protocol| {
+            return self.add_action(span, |scope| {
                 let mut locals = vec![scope.enter_component(Context::Step, owner, span)];
                 locals.extend(parameters(scope, &behavior.parameters)?);
-                let body = body(scope, protocol, behavior, &mut locals, span)?;
+                let body = body(scope, behavior, &mut locals, span)?;
                 let body = with_arrow(scope, body, &arrow, states, &locals[0], span);
                 Ok(Action { name: name.clone(), arrow: Some(arrow.clone()), parameters: locals, body, span })
             });
@@ -759,7 +756,7 @@ impl<'a> Lowerer<'a> {
             return Err(error.help("remove the port, or declare an action with these parameters"));
         }
         let mut locals = vec![self.scope.enter_component(Context::Port, owner, span)];
-        let body = body(&mut self.scope, self.protocol, behavior, &mut locals, span)?;
+        let body = body(&mut self.scope, behavior, &mut locals, span)?;
         let body = with_arrow(&self.scope, body, &arrow, states, &locals[0], span);
         let port = self.ports[port.text.as_str()];
         self.protocol.port_transitions.push(PortTransition { port, arrow, body, span });
@@ -772,10 +769,10 @@ impl<'a> Lowerer<'a> {
             return Err(defined_twice("action", name, first));
         }
 
-        self.add_action(*span, |scope, protocol| {
+        self.add_action(*span, |scope| {
             scope.enter(Context::Step);
             let mut parameters = parameters(scope, &behavior.parameters)?;
-            let body = body(scope, protocol, behavior, &mut parameters, *span)?;
+            let body = body(scope, behavior, &mut parameters, *span)?;
             Ok(Action { name: name.text.clone(), arrow: None, parameters, body, span: *span })
         })
     }
@@ -798,20 +795,18 @@ fn signature(scope: &Scope<'_>) -> Vec<Parameter> {
     parameters
 }
 
-/// Lowers the guard and the block of a step, and adds the parameters that the block needs. `initialized` is the protocol
-/// of `scope` with its initial values.
+/// Lowers the guard and the block of a step, and adds the parameters that the block needs.
 fn body(
     scope: &mut Scope<'_>,
-    initialized: &Protocol,
     behavior: &Behavior,
     parameters: &mut Vec<Local>,
     span: Span,
 ) -> Lowering<Body> {
     // The ids of parameters are their positions, so the first attempt can only count the missing ones.
-    let mut body = written_body(scope, initialized, behavior, span)?;
+    let mut body = written_body(scope, behavior, span)?;
     if scope.choices > 0 {
         parameters.extend(scope.reserve_choices(parameters.len()));
-        body = written_body(scope, initialized, behavior, span)?;
+        body = written_body(scope, behavior, span)?;
     }
 
     let mut conjuncts = Vec::new();
@@ -824,12 +819,7 @@ fn body(
     Ok(Body { guard: scope.decided(Expr::all(conjuncts, span)), ..body })
 }
 
-fn written_body(
-    scope: &mut Scope<'_>,
-    initialized: &Protocol,
-    behavior: &Behavior,
-    span: Span,
-) -> Lowering<Body> {
+fn written_body(scope: &mut Scope<'_>, behavior: &Behavior, span: Span) -> Lowering<Body> {
     let guard = match &behavior.guard {
         Some(guard) => scope.condition(guard).map(|guard| scope.decided(guard)),
         None => Ok(Expr::constant(1, Type::BOOL, span)),
@@ -838,7 +828,7 @@ fn written_body(
 
     let (guard, block) = scope.independently(guard, |scope| scope.block(written))?;
     let block = scope.decided_block(block);
-    Ok(Body { block: stale::with_tests(scope, initialized, &guard, &block)?, guard })
+    Ok(Body { block: forwarding::in_order(scope, &guard, block)?, guard })
 }
 
 /// Adds the test of the source states and the assignment of the target state to the body of a transition at `span`.

@@ -21,6 +21,9 @@ use paramcheck_text::source::Span;
 use super::notation::Whole;
 use super::{Arithmetic, LinkId, LocalId, Quantifier, Type, VariableId};
 
+/// The size up to which a value is copied instead of named. Several heuristics of the provers do not see through a name.
+const MAX_INLINE: usize = 40;
+
 /// An expression with its type.
 #[derive(Clone, Debug)]
 pub struct Expr {
@@ -269,8 +272,8 @@ pub struct Place {
     pub owner: Option<Box<Expr>>,
     /// One index for each dimension of the variable.
     pub indices: Vec<Expr>,
-    /// The number of assignments before the path in the text of its block. It serves only to exclude stale reads
-    /// during lowering, which may evaluate the path later than it is written.
+    /// The number of assignments before the path in the text of its block. It tells lowering which of them a
+    /// read sees, since a path may be evaluated later than it is written. It has no meaning afterwards.
     pub time: usize,
     /// The position in the text.
     pub span: Span,
@@ -390,6 +393,16 @@ impl Expr {
         matches!(self.kind, ExprKind::Constant(1..)) || self.ty.ends().is_some_and(|[low, _]| low >= 1)
     }
 
+    /// Returns the number of subexpressions, including the expression itself.
+    pub fn size(&self) -> usize {
+        1 + self.iter_operands().map(Expr::size).sum::<usize>()
+    }
+
+    /// Whether the expression is so large that a name for it is better than copies of it.
+    pub fn is_large(&self) -> bool {
+        self.size() > MAX_INLINE
+    }
+
     /// Whether one of `names` occurs in the expression.
     pub fn uses(&self, names: &[LocalId]) -> bool {
         self.contains(&|part| names.iter().any(|name| part.is_local(*name)))
@@ -481,6 +494,15 @@ impl Statement {
             Statement::Let(_, expression) | Statement::If(expression, ..) => vec![expression],
             Statement::For(..) | Statement::Fail(..) => Vec::new(),
         }
+    }
+
+    /// Whether `name` occurs in an expression of `block` or of its nested blocks.
+    pub fn uses(block: &[Statement], name: LocalId) -> bool {
+        let mut is_used = false;
+        Statement::visit(block, &mut |statement| {
+            is_used = is_used || statement.expressions().iter().any(|expression| expression.uses(&[name]));
+        });
+        is_used
     }
 
     /// Calls `each` on every statement of `block` and of its nested blocks, in source order.

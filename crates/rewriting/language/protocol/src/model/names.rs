@@ -31,6 +31,8 @@ pub struct Names {
     pub(crate) types: FxHashMap<String, DataType>,
     /// The declared type of each variable, by the first of the consecutive variables that it is lowered to.
     pub(crate) declared: FxHashMap<VariableId, DataType>,
+    /// The variables that a block reads after it has assigned them. The lowered block need not read them.
+    pub(crate) forwarded: Vec<VariableId>,
     pub(crate) notation: Notation,
     /// The error in each invalid type, variable or definition. It is empty once lowering has succeeded.
     pub(crate) invalid: FxHashMap<String, Diagnostic>,

@@ -48,8 +48,8 @@ pub struct ValueSorts {
     /// Whether the model may have initial states, or values of a `param`, that an instance lacks although it has an
     /// initial state. A computed initial value that reads no free parameter is in all initial states or in none.
     pub has_free_start: bool,
-    /// The [bodies](Protocol::bodies) before their encoding, with each `let` expanded. A translation that changes what
-    /// they read removes them.
+    /// The [bodies](Protocol::bodies) before their encoding, with each `let` expanded unless its value is finite and very large. A
+    /// translation that changes what they read removes them.
     pub ideal: Option<Arc<[Body]>>,
     /// The [initial conditions](Protocol::initial) before their encoding. They are valid as long as `ideal` is present.
     pub ideal_initial: Vec<Expr>,

@@ -14,7 +14,7 @@ struct Subject {
     unused: &'static [&'static str],
 }
 
-const SUBJECTS: [Subject; 10] = [
+const SUBJECTS: [Subject; 14] = [
     Subject {
         declaration: "var v: 0..2 = 0;",
         saved: ["@.v", "@.v := old;"],
@@ -115,6 +115,58 @@ const SUBJECTS: [Subject; 10] = [
         ],
         unused: &["let unused = @.w[@.v - 1];", "let unused = 2 / @.v;"],
     },
+    Subject {
+        declaration: "var v[0..2]: 0..2 = 1;",
+        saved: ["@.v", "@.v[$digit] := old[$digit];"],
+        assignments: &[
+            "@.v[$digit] := (@.v[$digit] + 1) % 3;",
+            "@.v[@.v[$digit]] := $digit;",
+            "@.v[$digit] -= 1;",
+            "for e in 1..2 { @.v[e] := @.v[e - 1]; }",
+            "for e in 0..1 { @.v[e] := @.v[e + 1]; }",
+            "@.v := @.v;",
+        ],
+        conditions: &[
+            "@.v[$digit] == $digit",
+            "@.v[@.v[0]] > 0",
+            "@.v == @.v",
+            "(exists e in 0..2: @.v[e] == e)",
+        ],
+        unused: &["let unused = @.v[@.v[0] + 1];", "let unused = (if @.seen then @ else none).v;"],
+    },
+    Subject {
+        declaration: "var v: Note? = none;",
+        saved: ["@.v", "@.v := old;"],
+        assignments: &[
+            "@.v := {to: @, on: on};",
+            "@.v := {to: @, on: on};",
+            "@.v := none;",
+            "@.v := @.v;",
+            "@.v.to := @;",
+        ],
+        conditions: &["@.v == none", "@.v == @.v", "(@.v != none & @.v.to == @)", "@.v.on"],
+        unused: &["let unused = @.v.to;"],
+    },
+    // An unused cell of this sequence is `none`.
+    Subject {
+        declaration: "var v: seq of A = []; var w: 0..2 = 0;",
+        saved: ["@.w", "@.w := old;"],
+        assignments: &[
+            "@.w := (@.w + 1) % 3;",
+            "@.w := (@.w + @.w) % 3;",
+            "@.v := [@];",
+            "@.w := 1; if #lead.v > 0 { let first = head(lead.v); q.seen := first.w == 1; }",
+        ],
+        conditions: &["@.w == $digit", "@ in @.v", "(#lead.v > 0 & head(lead.v).w > 0)"],
+        unused: &["let unused = head(@.v).w;"],
+    },
+    Subject {
+        declaration: "var v: nat = 1;",
+        saved: ["@.v - 1", "@.v := old;"],
+        assignments: &["@.v += 1;", "@.v -= 1;", "@.v := @.v + x;", "@.v := $digit;", "@.v := @.v % 2;"],
+        conditions: &["@.v == $digit", "@.v < @.v", "@.v - 1 in some", "(exists e < @.v: e in some)"],
+        unused: &["let unused = 2 / @.v;"],
+    },
 ];
 
 const GRAMMAR: &Grammar = &[
@@ -143,7 +195,8 @@ pub fn text(seed: u64) -> String {
     let mut generator = Generator { random: Random::new(seed), subject, components, iteration: None };
 
     let definition = generator.random.pick(subject.conditions).replace('@', "c");
-    let block = with_unused(seed, subject, generator.block(2));
+    let block = if generator.random.chance(15) { generator.long_block() } else { generator.block(2) };
+    let block = with_unused(seed, subject, block);
     let (transition, action) = match generator.random.chance(25) {
         true => (format!("* -> a1 with p, q: A $guard {{ {block} }}"), String::new()),
         false => (String::new(), format!("action go(p, q: A) $guard {{ {block} }}")),
@@ -152,7 +205,7 @@ pub fn text(seed: u64) -> String {
     let has_numbers = ["nat", "seq"].iter().any(|word| subject.declaration.contains(word));
     let numbers = if has_numbers { "var x, y: nat = 0; var some: set of nat = {};" } else { "" };
     let text = format!(
-        "type Pair = {{a, b: bool}}; var on: bool = true; var lead: A = any; {numbers}
+        "type Pair = {{a, b: bool}}; type Note = {{to: A, on: bool}}; var on: bool = true; var lead: A = any; {numbers}
         component A {{ states a0, a1; init a0; var seen: bool = false; {} {transition} }}
         def holds(c: A) = {definition}; system A, A;\n{action}",
         subject.declaration
@@ -187,8 +240,22 @@ impl Generator {
         statements.join(" ")
     }
 
+    /// Returns enough conditional assignments for lowering to name their values.
+    fn long_block(&mut self) -> String {
+        let mut statements = Vec::new();
+        for _ in 0..4 + self.random.below(5) {
+            let statement = self.statement(1);
+            statements.push(format!("if {} {{ {statement} }}", self.condition(0)));
+        }
+        statements.join(" ")
+    }
+
     fn statement(&mut self, depth: usize) -> String {
-        match self.random.below(10) {
+        match self.random.below(11) {
+            10 if depth > 0 => {
+                let name = format!("i{depth}");
+                format!("for {name} in 0..2 {{ {} }}", self.block(depth - 1).replacen("$digit", &name, 2))
+            }
             0 if depth > 0 => format!("if {} {{ {} }}", self.condition(1), self.block(0)),
             1 if depth > 0 => {
                 format!("if {} {{ {} }} else {{ {} }}", self.condition(1), self.block(0), self.block(0))

@@ -224,6 +224,10 @@ impl Translation<'_> {
 
     /// Evaluates an expression whose value must be in `ty`.
     pub(super) fn checked(&mut self, expression: &Expr, ty: &Type) -> Translated<Cases> {
+        // The encoding gives such a type to a successor whose existence follows from the enclosing conditions.
+        let is_known_to_exist = !expression.ty.is_optional
+            && expression.kind.variable().is_some_and(|variable| self.protocol.is_arithmetic(variable));
+
         let cases = self.term(expression)?;
         self.then(cases, |translation, term| {
             // No field can hold an integer that depends on the size.
@@ -236,6 +240,7 @@ impl Translation<'_> {
                 Term::Constant(value) => Formula::constant(!ty.contains(*value)),
                 Term::Table(atom, table) => translation.select(atom, table, |value| !ty.contains(value)),
                 Term::Interval(interval) if !ty.includes(&expression.ty) => interval.leaves(ty),
+                Term::Reference(_) if is_known_to_exist => Formula::constant(false),
                 Term::Reference(atom) if !ty.is_optional => translation.is_none(atom),
                 _ => Formula::constant(false),
             };

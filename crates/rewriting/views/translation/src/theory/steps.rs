@@ -201,6 +201,7 @@ impl Translation<'_> {
     ) -> Translated<Draft> {
         // New opaque and ordered values always exist, so the step is enabled if its guard holds for them.
         self.locals.clear();
+        self.merged.clear();
         for (position, (local, term)) in action.parameters.iter().zip_eq(terms).enumerate() {
             let term = if local.ty.sort().is_some() { Term::New(position) } else { term.clone() };
             self.locals.insert(local.id, only(term));
@@ -274,6 +275,7 @@ impl Translation<'_> {
 
         let mut transitions = Transitions::default();
         for (_, transition) in self.protocol.transitions_on(party.ty, party.port) {
+            self.merged.clear();
             let Condition { holds, fault } = self.condition(&transition.body.guard)?;
             let in_block = Formula::all([holds.clone(), self.fault(&transition.body.block)?]);
             let fault = Formula::any([fault, in_block]);
@@ -286,6 +288,7 @@ impl Translation<'_> {
             transitions.updates.push(updates);
         }
         self.locals = outer;
+        self.merged.clear();
         Ok(transitions)
     }
 
@@ -311,40 +314,40 @@ impl Translation<'_> {
         Ok(())
     }
 
-    /// Binds a `let`, and returns the condition under which its value has a fault.
-    fn bind(&mut self, local: &Local, value: &Expr) -> Translated<Formula> {
-        let mut cases = self.term(value)?;
-        let fault = expression::fault(&cases);
-        cases.retain(|case| case.result.is_some());
-        self.locals.insert(local.id, cases);
-        Ok(fault)
-    }
-
     /// Returns the condition under which `block` has a fault.
     fn fault(&mut self, block: &[Statement]) -> Translated<Formula> {
         let mut faults = Vec::new();
         for statement in block {
             match statement {
-                Statement::Assign { place, value } => {
-                    faults.push(expression::fault(&self.address(place)?));
-                    if let Some(value) = value {
-                        faults.push(expression::fault(&self.assigned(place, value)?));
-                    }
-                }
                 Statement::Let(local, value) => faults.push(self.bind(local, value)?),
-                Statement::If(condition, then, otherwise) => {
-                    let Condition { holds, fault } = self.condition(condition)?;
-                    faults.push(Formula::all([self.fault(otherwise)?, holds.negated()]));
-                    faults.extend([Formula::all([self.fault(then)?, holds]), fault]);
-                }
-                Statement::Fail(..) => faults.push(Formula::constant(true)),
-                Statement::For(local, body) => {
-                    let (bound, rounds) = self.for_each(local, |translation| translation.fault(body))?;
-                    faults.push(quantify(false, bound, rounds));
-                }
+                _ => self.add_faults_by_values(statement, &mut faults, Self::add_faults)?,
             }
         }
         self.bounded(Formula::any(faults))
+    }
+
+    /// Adds the conditions under which a statement has a fault.
+    fn add_faults(&mut self, statement: &Statement, faults: &mut Vec<Formula>) -> Translated<()> {
+        match statement {
+            Statement::Assign { place, value } => {
+                faults.push(expression::fault(&self.address(place)?));
+                if let Some(value) = value {
+                    faults.push(expression::fault(&self.assigned(place, value)?));
+                }
+            }
+            Statement::Let(..) => unreachable!("the name is bound for the rest of its block"),
+            Statement::If(condition, then, otherwise) => {
+                let Condition { holds, fault } = self.condition(condition)?;
+                faults.push(Formula::all([self.fault(otherwise)?, holds.negated()]));
+                faults.extend([Formula::all([self.fault(then)?, holds]), fault]);
+            }
+            Statement::Fail(..) => faults.push(Formula::constant(true)),
+            Statement::For(local, body) => {
+                let (bound, rounds) = self.for_each(local, |translation| translation.fault(body))?;
+                faults.push(quantify(false, bound, rounds));
+            }
+        }
+        Ok(())
     }
 
     /// Adds the assignments of `block`, which is inside `frames`, to `updates`.
@@ -361,6 +364,12 @@ impl Translation<'_> {
                 Statement::Assign { place, value } => {
                     let path = Path { rounds: Vec::new(), condition: Formula::constant(true) };
                     self.assign(&frames, path, place, value.as_ref(), updates)?;
+                }
+                // Outside a loop, a name has the same value for all assignments.
+                Statement::Let(local, value)
+                    if !frames.iter().any(|frame| matches!(frame, Frame::For(_))) =>
+                {
+                    self.bind(local, value)?;
                 }
                 Statement::Let(..) if frames.len() >= MAX_ASSIGNMENTS => {
                     return unsupported("a step has too many `let` statements");

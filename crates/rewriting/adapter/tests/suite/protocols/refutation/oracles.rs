@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{CheckResult, End, Options, Trace, Verdict};
+use paramcheck_interface::{CheckResult, Options, Trace, Verdict};
 use paramcheck_rewriting_test_support::lowering::with_lowering;
 use paramcheck_rewriting_test_support::nets;
 use paramcheck_rewriting_unfolding::enumerate::trees;
@@ -102,8 +102,7 @@ pub(super) fn interpreter(case: &Case, size: usize, bound: usize) -> BTreeSet<St
     violated.unwrap()
 }
 
-/// Whether the interpreter finds the violation in the instance of `trace`. It must, unless it reaches its limit, or
-/// the violation is a read after an assignment, which the language allows to fail.
+/// Whether the interpreter finds the violation in the instance of `trace`. It must, unless it reaches its limit.
 pub(super) fn is_interpreted(case: &Case, name: &str, trace: &Trace) -> bool {
     let found = with_lowering(&case.text, &case.text, |lowering| {
         let tree = parse_term(&lowering.protocol.architecture, trace.instance.as_ref().unwrap()).unwrap();
@@ -112,10 +111,7 @@ pub(super) fn is_interpreted(case: &Case, name: &str, trace: &Trace) -> bool {
     let found = found.unwrap();
 
     let is_confirmed = found.violated.contains(name);
-    let is_stale =
-        matches!(&trace.end, End::Fault { message } if message.contains("read after it is assigned"));
-    let is_allowed = is_stale && found.reads_assigned;
-    assert!(is_confirmed || is_allowed || !found.is_complete, "`{name}` is not violated");
+    assert!(is_confirmed || !found.is_complete, "`{name}` is not violated");
     is_confirmed
 }
 

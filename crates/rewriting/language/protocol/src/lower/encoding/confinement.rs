@@ -70,7 +70,7 @@ fn evaluated_cases(conjuncts: &[Expr], violating: Option<bool>) -> Option<&Expr>
     copies.iter().all(is_copy).then_some(last)
 }
 
-/// Checks the names that a block binds. Its `let` statements have been expanded. `span` is that of the step.
+/// Checks the names that a block binds. No `let` in it hides an unbounded value. `span` is that of the step.
 pub(super) fn check_block(protocol: &Protocol, block: &[Statement], span: Span) -> Lowering<()> {
     let mut statements = Vec::new();
     Statement::visit(block, &mut |statement| statements.push(statement));

@@ -29,6 +29,9 @@ impl Encoder<'_> {
                         tests.extend(self.type_test(operand, ty, place.span)?);
                     }
                 }
+                Statement::Let(name, value) if self.kept.contains(&name.id) => {
+                    tests.push(Statement::Let(name.clone(), self.expression(value)?))
+                }
                 Statement::Let(_, value) => tests.extend(self.evaluation_test(value)?),
                 Statement::If(test, then, otherwise) => {
                     let encoded = self.expression(test)?;

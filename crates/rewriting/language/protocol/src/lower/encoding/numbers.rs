@@ -11,10 +11,39 @@ use super::facts::{Atom, Difference, cases, holds};
 use crate::lower::values::expression::{Lowering, Scope};
 use crate::model::build::integer;
 use crate::model::value_sorts::{MAX_TESTED, Natural};
-use crate::model::{Arithmetic, Expr, ExprKind, Place, Relation, Type, VariableId, build};
+use crate::model::{
+    Arithmetic, Expr, ExprKind, Place, Protocol, Relation, Statement, Type, VariableId, build,
+};
 
 /// The greatest offset that a comparison encodes with successors.
 pub(super) const MAX_CHAIN: i64 = 4;
+
+/// The greatest offset for which the provers show by themselves that each successor exists.
+const MAX_FOLLOWED: u64 = 3;
+
+/// Whether an ideal block adds or subtracts a constant whose chain of successors the provers cannot follow.
+pub(super) fn has_long_chain(protocol: &Protocol, block: &[Statement]) -> bool {
+    let is_long = |part: &Expr| {
+        protocol.natural(&part.ty).is_some()
+            && Difference::of(protocol, part)
+                .is_some_and(|it| it.plus.is_some() && it.offset.unsigned_abs() > MAX_FOLLOWED)
+    };
+    let mut is_found = false;
+    Statement::visit(block, &mut |statement| {
+        is_found |= statement.expressions().iter().any(|expression| expression.contains(&is_long));
+    });
+    is_found
+}
+
+/// Removes `none` from the types of a number and of the chain of successors that leads to it.
+fn mark_as_existing(protocol: &Protocol, number: &mut Expr) {
+    number.ty.is_optional = false;
+    if let ExprKind::Read(Place { variable, owner: Some(before), .. }) = &mut number.kind
+        && protocol.is_arithmetic(*variable)
+    {
+        mark_as_existing(protocol, before);
+    }
+}
 
 /// Returns the condition `low < high` on encoded numbers. It is false if either is `none`.
 pub(in crate::lower) fn precedes(low: Expr, high: Expr) -> Expr {
@@ -100,14 +129,27 @@ impl Encoder<'_> {
         if let Some(parts) = cases(ideal) {
             return self.branch(&parts, Self::number);
         }
-        match self.stored(ideal) {
-            Stored::Numeral(numeral, _) => Ok(numeral),
+        let (mut number, atom, offset) = match self.stored(ideal) {
+            Stored::Numeral(numeral, value) => (numeral, None, value),
             Stored::Shifted(atom, offset) => {
-                let atom = self.atom(atom, &ideal.ty, ideal.span)?;
-                Ok(self.shifted(&atom, offset))
+                let start = self.atom(atom, &ideal.ty, ideal.span)?;
+                (self.shifted(&start, offset), atom, offset)
             }
-            Stored::Computed => self.numbered(ideal),
+            Stored::Computed => return self.numbered(ideal),
+        };
+
+        if self.has_long_chain && offset != 0 && self.exists(atom, offset, &ideal.ty) {
+            mark_as_existing(self.protocol, &mut number);
         }
+        Ok(number)
+    }
+
+    /// Whether the enclosing conditions imply that the instance has the number `atom + offset` of the type `ty`.
+    fn exists(&self, atom: Atom<'_>, offset: i64, ty: &Type) -> bool {
+        if offset > 0 {
+            return self.facts.fits(atom, offset, &ty.domain);
+        }
+        *self.facts.signs(&Difference { plus: atom, offset, ..Difference::default() }).start() >= 0
     }
 
     /// Returns the condition that `ideal` is a number beyond the bound. It has a fault only if `ideal` has one,

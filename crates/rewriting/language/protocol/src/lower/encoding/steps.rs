@@ -6,12 +6,13 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_text::source::Span;
-use rustc_hash::FxHashMap;
 
 use super::Encoder;
 use super::beyond::may_fault;
 use super::confinement::{self, free_parameters, holds_beyond};
 use super::facts::holds;
+use super::lets::{Expansion, too_long};
+use super::numbers::has_long_chain;
 use crate::lower::values::expression::Lowering;
 use crate::model::{
     Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, VariableId, build,
@@ -65,7 +66,7 @@ struct Lacking {
     uncut: Body,
 }
 
-/// Replaces an ideal `body` by its encoding. Returns the ideal one, with each `let` expanded.
+/// Replaces an ideal `body` by its encoding. Returns the ideal one, with its `let` statements expanded.
 fn step(
     protocol: &Protocol,
     frozen: &[VariableId],
@@ -74,14 +75,22 @@ fn step(
     span: Span,
 ) -> Lowering<(Body, Lacking)> {
     let mut encoder = Encoder { frozen, ..Encoder::new(protocol, parameters, &body.guard) };
-    encoder.expand_lets(&mut body.block, &mut FxHashMap::default())?;
+    encoder.expand_lets(&mut body.block, Expansion::Small)?;
+    encoder.has_long_chain = has_long_chain(protocol, &body.block);
     confinement::check(protocol, &body.guard, None)?;
     confinement::check_block(protocol, &body.block, span)?;
-    let expanded = body.clone();
 
     let guard = encoder.expression(&body.guard)?;
-    let Encoded { mut block, cut } =
-        encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block))?;
+    let mut encoded = encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block))?;
+
+    // The condition for a cut becomes part of the guard, where no `let` is in scope.
+    if !encoder.kept.is_empty() && !build::is(&encoded.cut, false) {
+        encoder.expand_lets(&mut body.block, Expansion::All).map_err(too_long)?;
+        encoded =
+            encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block)).map_err(too_long)?;
+    }
+    let Encoded { mut block, cut } = encoded;
+    let expanded = body.clone();
 
     // A quantifier cannot range over the opaque and ordered types that are not value sorts.
     let sorted = parameters
@@ -255,53 +264,6 @@ impl Encoder<'_> {
         self.holds(build::not(condition), span).map(build::not)
     }
 
-    /// Replaces each use of a `let` by its value, which need not fit the instance. The statement remains for its faults.
-    /// Also reserves the names of the block.
-    fn expand_lets(
-        &mut self,
-        block: &mut [Statement],
-        values: &mut FxHashMap<LocalId, Expr>,
-    ) -> Lowering<()> {
-        for statement in block {
-            statement.expressions().into_iter().for_each(|expression| self.reserve_names(expression));
-
-            match statement {
-                Statement::Assign { place, value } => {
-                    for operand in place.operands_mut().chain(value) {
-                        self.substitute(operand, values)?;
-                    }
-                }
-                Statement::Let(local, value) => {
-                    self.reserve(local);
-                    self.substitute(value, values)?;
-                    values.insert(local.id, value.clone());
-                }
-                Statement::If(test, then, otherwise) => {
-                    self.substitute(test, values)?;
-                    self.expand_lets(then, values)?;
-                    self.expand_lets(otherwise, values)?;
-                }
-                Statement::For(local, body) => {
-                    self.reserve(local);
-                    self.expand_lets(body, values)?;
-                }
-                Statement::Fail(..) => {}
-            }
-        }
-        Ok(())
-    }
-
-    fn substitute(&mut self, expression: &mut Expr, values: &FxHashMap<LocalId, Expr>) -> Lowering<()> {
-        if let ExprKind::Local(id) = expression.kind
-            && let Some(value) = values.get(&id)
-        {
-            self.charge(value)?;
-            expression.kind = value.kind.clone();
-            return Ok(());
-        }
-        expression.operands_mut().into_iter().try_for_each(|operand| self.substitute(operand, values))
-    }
-
     fn block(&mut self, ideal: &[Statement]) -> Lowering<Encoded> {
         let mut block = Vec::new();
         let mut cuts = Vec::new();
@@ -312,6 +274,9 @@ impl Encoder<'_> {
                 }
                 Statement::Assign { place, value } => {
                     block.push(self.assignment(place, value.as_ref(), &mut cuts)?)
+                }
+                Statement::Let(name, value) if self.kept.contains(&name.id) => {
+                    block.push(Statement::Let(name.clone(), self.expression(value)?))
                 }
                 Statement::Let(_, value) => block.extend(self.evaluating(value)?),
 

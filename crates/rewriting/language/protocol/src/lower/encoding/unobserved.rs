@@ -95,7 +95,7 @@ impl Protocol {
     }
 }
 
-/// A cone of influence in ideal blocks, in which each `let` has been expanded.
+/// A cone of influence in ideal blocks.
 struct Cone<'a> {
     protocol: &'a Protocol,
     observed: BTreeSet<VariableId>,
@@ -148,8 +148,12 @@ impl Cone<'_> {
     /// it may have a fault or such an effect.
     fn block(&mut self, block: &[Statement]) -> bool {
         let mut matters = false;
-        for statement in block {
+        for (position, statement) in block.iter().enumerate() {
             matters |= match statement {
+                Statement::Let(name, value) if Statement::uses(&block[position + 1..], name.id) => {
+                    self.observe(value);
+                    true
+                }
                 Statement::Assign { place, value } => self.assignment(place, value.as_ref()),
                 Statement::Let(_, value) => self.observe_faults(value),
                 Statement::If(test, then, otherwise) => {

@@ -14,14 +14,12 @@ use rustc_hash::FxHashMap;
 
 use crate::lower::encoding::beyond::may_fault;
 use crate::lower::lower;
-use crate::lower::steps::stale;
 use crate::model::notation::DataType;
-use crate::model::{Expr, Place, Protocol, Statement, VariableId};
+use crate::model::{Expr, Place, Protocol, Statement};
 
 /// A declared number, or an array of numbers, that is a statistic unless something reads it.
 pub(super) struct Candidate<'a> {
     pub(super) name: &'a str,
-    id: VariableId,
     /// The name of the component type that declares it; `None` if it is shared.
     owner: Option<&'a str>,
     /// The positions of the targets of its assignments. The name would not do: it also selects an assignment that lowering
@@ -41,7 +39,7 @@ pub(super) fn candidates(protocol: &Protocol) -> Vec<Candidate<'_>> {
             && !variable.indices.iter().any(is_opaque)
         {
             let owner = variable.owner.map(|ty| protocol.architecture.types[ty].name.as_str());
-            found.insert(id, Candidate { name: &variable.name, id, owner, assignments: Vec::new() });
+            found.insert(id, Candidate { name: &variable.name, owner, assignments: Vec::new() });
         }
     }
 
@@ -85,54 +83,20 @@ fn is_safe(protocol: &Protocol, place: &Place, value: &Expr) -> bool {
         && !protocol.may_be_outside(value, ty, &[])
 }
 
-/// Keeps the `candidates` whose steps test for the same stale reads when all their assignments are removed. `whole` is the
-/// meaning of `model`.
+/// Whether each step of `model` keeps its runtime errors if the assignments of `candidates` are removed. `whole` is its meaning.
 ///
-/// A removed read may have had a test. It may also have been the reason why the other reads in its block get the assigned
-/// value, and need none.
-pub(super) fn retain_with_same_tests(
-    candidates: &mut Vec<Candidate<'_>>,
+/// A removed `if` may fail for a variant in whose case it has no assignment.
+pub(super) fn keeps_failing_tests(
+    candidates: &[Candidate<'_>],
     model: &Model,
     whole: &Protocol,
     constants: &Constants,
-) {
-    // The declarations stay, so that the ids of both protocols agree.
-    let pruned = without_assignments(model, candidates);
-    let Some(pruned) = lower(&pruned, constants).protocol else { return candidates.clear() };
-    let has_same_ids = have_same_ids(whole, &pruned);
-
-    for (before, after) in ideal_blocks(whole).into_iter().zip_eq(ideal_blocks(&pruned)) {
-        let is_comparable = has_same_ids || !stale::has_tests(before);
-        if is_comparable && stale::have_same_tests(before, after) {
-            // A removed `if` may fail for a variant in whose case it has no assignment.
-            if failing_tests(whole, before) != failing_tests(&pruned, after) {
-                return candidates.clear();
-            }
-            continue;
-        }
-        Statement::visit(before, &mut |statement| {
-            if let Statement::Assign { place, .. } = statement {
-                candidates.retain(|candidate| candidate.id != place.variable);
-            }
-        });
-    }
-}
-
-/// Whether two protocols number their variables, types and symbols alike. A loop can introduce a type or a symbol.
-fn have_same_ids(left: &Protocol, right: &Protocol) -> bool {
-    let variables = |protocol: &Protocol| {
-        // The numerals come last, and no ideal block reads them.
-        let count = protocol.variables.len() - protocol.value_sorts.numerals.len();
-        protocol.variables.iter().take(count).map(|it| it.name.clone()).collect_vec()
+) -> bool {
+    let Some(pruned) = lower(&without_assignments(model, candidates), constants).protocol else {
+        return false;
     };
-    let types =
-        |protocol: &Protocol| protocol.architecture.types.iter().map(|it| it.name.clone()).collect_vec();
-    variables(left) == variables(right) && types(left) == types(right) && left.symbols == right.symbols
-}
-
-/// Returns the blocks of all steps, without the effects of bounds.
-pub(super) fn ideal_blocks(protocol: &Protocol) -> Vec<&[Statement]> {
-    protocol.written_bodies().into_iter().map(|body| &body.block[..]).collect()
+    let mut bodies = whole.written_bodies().into_iter().zip_eq(pruned.written_bodies());
+    bodies.all(|(before, after)| failing_tests(whole, &before.block) == failing_tests(&pruned, &after.block))
 }
 
 /// Returns `model` without the declarations and the assignments of `candidates`.

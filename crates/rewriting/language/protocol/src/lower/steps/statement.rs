@@ -1,15 +1,13 @@
-//! Lowers blocks, and rejects a loop whose result would depend on the order of its iterations.
+//! Lowers the statements of a block one by one. Their expressions still read the state at their own position.
 
 use paramcheck_base::index::Idx;
-use paramcheck_rewriting_syntax::ast::data::{self, Binder, Block, Expression, Kind, StatementKind};
+use paramcheck_rewriting_syntax::ast::data::{self, Block, Expression, Kind, StatementKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use crate::codes;
-use crate::lint::loops::Loop;
 use crate::lower::declarations::counters;
-use crate::lower::values::binders::Names;
 use crate::lower::values::expression::{Lowering, Origin, Scope, too_large};
 use crate::lower::values::numbers::is_nonnegative;
 use crate::lower::values::places::Target;
@@ -17,12 +15,10 @@ use crate::lower::values::sets::{Change, Set};
 use crate::lower::values::value::Value;
 use crate::model::notation::DataType;
 use crate::model::value_sorts::NO_ELEMENT;
-use crate::model::{
-    ABSENT, Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build,
-};
+use crate::model::{ABSENT, Arithmetic, Expr, ExprKind, LocalId, Place, Statement};
 
 /// The maximum number of assignments in a block.
-const MAX_ASSIGNMENTS: usize = 2_000;
+pub(super) const MAX_ASSIGNMENTS: usize = 2_000;
 
 impl<'a> Scope<'a> {
     pub(crate) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
@@ -65,6 +61,10 @@ impl<'a> Scope<'a> {
     }
 
     fn let_statement(&mut self, name: &Ident, written: &Expression) -> Lowering<Vec<Statement>> {
+        if let Some(array) = self.array(written)? {
+            return self.snapshot(name, array);
+        }
+
         let value = self.operand(written)?;
         let mut statements = Vec::new();
         let value = self.evaluated(name, value, written.span, &mut statements)?;
@@ -112,39 +112,6 @@ impl<'a> Scope<'a> {
         Ok(Value::assembled(&ty, leaves))
     }
 
-    fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
-        let count = self.bindings.len();
-        let first_let = self.visible().iter().find(|binding| binding.origin == Origin::Let);
-        let start = first_let.map_or(binder.domain.span(), |binding| binding.name.span).start;
-        let preamble = Span::new(start, binder.domain.span().end);
-
-        let bound = self.binder(binder, "a loop", Names::Members)?;
-        if self.case.has_others() {
-            return Err(loop_over_variants(binder.domain.span()));
-        }
-        let mut body = self.block(body)?;
-        self.bindings.truncate(count);
-
-        for (local, is_included) in bound.into_iter().rev() {
-            check_rounds(self.protocol, &local, &body)?;
-            let lowered = Loop {
-                protocol: self.protocol,
-                binder,
-                name: &local,
-                is_included: is_included.as_ref(),
-                body: &body,
-                preamble,
-            };
-            self.warn(lowered.carried_dependence());
-
-            if let Some(is_included) = is_included {
-                body = vec![Statement::If(is_included, body, Vec::new())];
-            }
-            body = vec![Statement::For(local, body)];
-        }
-        Ok(body)
-    }
-
     fn conditional(
         &mut self,
         branches: &[(Expression, Block)],
@@ -169,6 +136,7 @@ impl<'a> Scope<'a> {
             && let Some(target) = self.array(&sides[0])?
             && let Some(source) = self.array(&sides[1])?
         {
+            self.check_assignable(&target)?;
             return self.copy_array(target, source);
         }
 
@@ -216,12 +184,16 @@ impl<'a> Scope<'a> {
                 target.span,
             ));
         }
-        self.assigned.extend(self.protocol.set_parts(target.variable));
+        self.assigned.extend(self.protocol.set_parts(target.variable).into_iter().map(Some));
         Ok(())
     }
 
     fn check_assignable(&self, place: &Place) -> Lowering<()> {
         let error = |message: &str| Diagnostic::new(&codes::NOT_ASSIGNABLE, message, place.span, "");
+        if place.time < self.assigned.len() {
+            return Err(error("a `let` cannot be assigned")
+                .help("assign the array itself; this name keeps its old elements"));
+        }
         let is_own =
             self.owner.is_some() && place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
         if is_own && self.protocol.is_state(place.variable) {
@@ -303,72 +275,4 @@ impl<'a> Scope<'a> {
             &source,
         )
     }
-}
-
-/// Whether `body` only inserts into the set `variable`, or only removes from it, so that its changes commute.
-fn is_monotone(variable: VariableId, body: &[Statement]) -> bool {
-    let mut values = Vec::new();
-    Statement::visit(body, &mut |statement| {
-        if let Statement::Assign { place, value } = statement
-            && place.variable == variable
-        {
-            values.push(value.as_ref());
-        }
-    });
-    [false, true]
-        .into_iter()
-        .any(|truth| values.iter().all(|value| value.is_some_and(|value| build::is(value, truth))))
-}
-
-/// Checks that the order of the rounds of the loop over `local` does not matter.
-fn check_rounds(protocol: &Protocol, local: &Local, body: &[Statement]) -> Lowering<()> {
-    // A place is known by its variable and by the local names among its owner and its indices.
-    let mut assigned: Vec<(_, Vec<Option<LocalId>>)> = Vec::new();
-    let mut shared = None;
-    Statement::visit(body, &mut |statement| {
-        let Statement::Assign { place, .. } = statement else { return };
-        let name = |operand: &Expr| if let ExprKind::Local(id) = operand.kind { Some(id) } else { None };
-        let access = (place.variable, place.operands().map(name).collect());
-        if !assigned.contains(&access) {
-            assigned.push(access.clone());
-            let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
-            let commutes = same.all(|(_, other)| meet_in_one_round(local.id, &access.1, other))
-                || protocol.is_set(place.variable) && is_monotone(place.variable, body);
-            if !commutes {
-                shared = shared.or(Some(place.span));
-            }
-        }
-    });
-    shared.map_or(Ok(()), |span| Err(shared_by_rounds(local, span)))
-}
-
-/// Whether two places are equal only for the same value of `round`. This is so if both have `round` at one position,
-/// or if both match it with the same name that is declared outside the loop, as in `x[j]` and `j.x[self]`.
-fn meet_in_one_round(round: LocalId, left: &[Option<LocalId>], right: &[Option<LocalId>]) -> bool {
-    let matched = |operands: &[Option<LocalId>], other: &[Option<LocalId>]| {
-        let pairs = operands.iter().zip(other).filter(|(operand, _)| **operand == Some(round));
-        pairs.filter_map(|(_, other)| *other).collect::<Vec<_>>()
-    };
-    let others = matched(right, left);
-    matched(left, right).iter().any(|name| *name <= round && others.contains(name))
-}
-
-/// Returns the diagnostic for a loop over several variants. One loop for each would see the assignments of the others.
-fn loop_over_variants(span: Span) -> Diagnostic {
-    let help = "write one loop for each variant, as in `for m in net.reply { … }`, or change the whole set, as in \
-        `net -= {m in net: …};`";
-    Diagnostic::new(&codes::NO_SUCH_OPERATION, "a loop cannot range over several variants", span, "")
-        .help(help)
-}
-
-fn shared_by_rounds(local: &Local, span: Span) -> Diagnostic {
-    let (name, allowed) = match local.name.split_once('.') {
-        Some((record, _)) => {
-            (record, format!("use all fields of `{record}` in the target, as in `s += {record}`"))
-        }
-        None => (local.name.as_str(), format!("assign only `{0}.x` or `x[{0}]` in the loop", local.name)),
-    };
-    let message = format!("several rounds of the loop over `{name}` could assign this variable");
-    let help = format!("{allowed}; to combine values use `exists` or `sum`, and to pick one use a parameter");
-    Diagnostic::new(&codes::SHARED_BY_ROUNDS, message, span, "").help(help)
 }

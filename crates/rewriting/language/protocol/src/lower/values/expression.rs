@@ -25,8 +25,8 @@ use crate::lower::steps::history;
 use crate::model::names::{Global, NamedCondition};
 use crate::model::notation::DataType;
 use crate::model::{
-    CHOICE, Domain, Expr, ExprKind, Local, LocalId, NONE, Protocol, Relation, Type, UNBOUNDED, VariableId,
-    build,
+    CHOICE, Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Relation, Type, UNBOUNDED,
+    VariableId, build,
 };
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
@@ -83,6 +83,8 @@ pub(crate) struct Binding {
     pub(crate) value: Value,
     /// The declared type, or that of the value for a `let`.
     pub(crate) declared: DataType,
+    /// The array or row of which a `let` has taken a snapshot. The value is then unused.
+    pub(crate) array: Option<Place>,
 }
 
 /// The construct that binds a name.
@@ -102,8 +104,10 @@ pub(crate) struct Scope<'a> {
     /// The type of `self`, inside a component. Then local 0 is `self`.
     pub(crate) owner: Option<TypeId>,
     pub(crate) bindings: Vec<Binding>,
-    /// The variable of each assignment so far, in the order of the text.
-    pub(crate) assigned: Vec<VariableId>,
+    /// The variable of each assignment so far, in the order of the text. `None` marks the beginning of a loop or a snapshot.
+    pub(crate) assigned: Vec<Option<VariableId>>,
+    /// The variables that a block reads after it has assigned them, in all items so far.
+    pub(crate) forwarded: Vec<VariableId>,
     /// The names that `let` has bound to a number that may be negative.
     pub(crate) signed: Vec<LocalId>,
     /// The number of parameters that the block needs, to choose the flags of optional values.
@@ -137,6 +141,7 @@ impl<'a> Scope<'a> {
             owner: None,
             bindings: Vec::new(),
             assigned: Vec::new(),
+            forwarded: Vec::new(),
             signed: Vec::new(),
             choices: 0,
             reserved: Vec::new(),
@@ -157,8 +162,10 @@ impl<'a> Scope<'a> {
     pub(crate) fn enter(&mut self, context: Context) {
         let warnings = std::mem::take(&mut self.warnings);
         let case = std::mem::take(&mut self.case);
+        let forwarded = std::mem::take(&mut self.forwarded);
         let Scope { expansion, is_repeated, .. } = *self;
-        *self = Scope { context, warnings, case, is_repeated, expansion, ..Scope::new(self.protocol) };
+        *self =
+            Scope { context, warnings, case, forwarded, is_repeated, expansion, ..Scope::new(self.protocol) };
     }
 
     /// Starts the safety property `name`.
@@ -178,6 +185,7 @@ impl<'a> Scope<'a> {
             origin: Origin::Parameter,
             declared: value.ty(),
             value,
+            array: None,
         });
         local
     }
@@ -212,6 +220,7 @@ impl<'a> Scope<'a> {
             value: value.clone(),
             origin,
             declared: ty.clone(),
+            array: None,
         });
         Ok((value, locals))
     }
@@ -231,7 +240,7 @@ impl<'a> Scope<'a> {
     /// Declares a name for a value.
     pub(crate) fn bind_value(&mut self, name: &Ident, value: Value, origin: Origin) -> Lowering<()> {
         self.check_fresh(name)?;
-        self.bindings.push(Binding { name: name.clone(), origin, declared: value.ty(), value });
+        self.bindings.push(Binding { name: name.clone(), origin, declared: value.ty(), value, array: None });
         Ok(())
     }
 
@@ -407,6 +416,9 @@ impl<'a> Scope<'a> {
     fn name(&mut self, name: &Ident) -> Lowering<Value> {
         let protocol = self.protocol;
         let span = name.span;
+        if self.snapshot_named(name).is_some() {
+            return self.read(&Expression { kind: Kind::Name(name.clone()), span });
+        }
         if let Some(value) = self.binding(&name.text).map(|binding| binding.value.clone()) {
             return match value {
                 Value::Scalar(local) if matches!(local.kind, ExprKind::Local(_)) => {
@@ -702,7 +714,13 @@ impl<'a> Scope<'a> {
 
             // The body was checked for the declared type, so a narrower one must not make it invalid.
             let value = self.widened(value, &declared, argument.span)?;
-            bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
+            bindings.push(Binding {
+                name: name.clone(),
+                value,
+                origin: Origin::Parameter,
+                declared,
+                array: None,
+            });
         }
         Ok(bindings)
     }

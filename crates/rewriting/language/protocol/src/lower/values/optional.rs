@@ -148,12 +148,7 @@ pub(crate) fn untested(scalar: &Expr) -> &Expr {
 fn reference_tests(stored: &Value, ty: &DataType) -> Vec<Expr> {
     match (stored, ty) {
         (Value::Scalar(stored), DataType::Scalar(ty)) if stored.ty.is_optional && !ty.is_optional => {
-            // This read is never stale by itself: an assignment that can change the result also assigns the flag.
-            let mut reference = Expr::clone(stored);
-            if let ExprKind::Read(place) = &mut reference.kind {
-                place.time = 0;
-            }
-            vec![is_set(&reference)]
+            vec![is_set(stored)]
         }
         (Value::Record(fields), DataType::Record(types)) => {
             fields.iter().zip(types).flat_map(|((_, field), (_, ty))| reference_tests(field, ty)).collect()

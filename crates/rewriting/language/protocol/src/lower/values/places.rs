@@ -123,6 +123,16 @@ impl<'a> Scope<'a> {
             _ => (expression, &[][..]),
         };
 
+        if let Kind::Name(name) = &base.kind
+            && let Some(mut row) = self.snapshot_named(name).cloned()
+        {
+            if row.indices.len() + indices.len() >= protocol.dimensions(row.variable) {
+                return Ok(None);
+            }
+            row.span = span;
+            self.add_indices(&mut row, indices)?;
+            return Ok(Some(row));
+        }
         if let Kind::Name(name) | Kind::Field(_, name) = &base.kind
             && self.binding(&name.text).is_none()
         {
@@ -153,10 +163,22 @@ impl<'a> Scope<'a> {
 
         let mut place = self.place(variable, owner, span);
         self.check_access(&place, protocol.dimensions(variable))?;
-        for (index, ty) in indices.iter().zip(&protocol.variables[variable].indices) {
+        self.add_indices(&mut place, indices)?;
+        Ok(Some(place))
+    }
+
+    /// Returns the array or row that `name` stands for, if it is a snapshot.
+    pub(crate) fn snapshot_named(&self, name: &Ident) -> Option<&Place> {
+        self.binding(&name.text)?.array.as_ref()
+    }
+
+    /// Appends the `written` indices to those that `place` has.
+    fn add_indices(&mut self, place: &mut Place, written: &[Expression]) -> Lowering<()> {
+        let types = &self.protocol.variables[place.variable].indices[place.indices.len()..];
+        for (index, ty) in written.iter().zip(types) {
             place.indices.push(self.assignable(index, ty)?);
         }
-        Ok(Some(place))
+        Ok(())
     }
 
     /// Returns new names for the missing indices of two [arrays](Scope::array), and the elements that they select.
@@ -259,6 +281,10 @@ impl<'a> Scope<'a> {
         let may_be_element = !indices.is_empty() && self.protocol.has_value_sorts();
 
         let (variable, owner) = match &base.kind {
+            Kind::Name(name) if let Some(row) = self.snapshot_named(name).cloned() => {
+                self.charge_copy(Measure::above(row.operands().map(Measure::of)), span)?;
+                return self.indexed(Place { span, ..row }, indices).map(Path::Stored);
+            }
             Kind::Name(name) if !may_be_element || self.is_variable(&name.text) => self.unprefixed(name)?,
             Kind::Field(written, name)
                 if let Kind::Name(owner) = &written.kind
@@ -420,10 +446,8 @@ impl<'a> Scope<'a> {
     /// Adds the `written` indices to the place of a declared variable.
     fn indexed(&mut self, mut place: Place, written: &[Expression]) -> Lowering<Target<'a>> {
         let protocol = self.protocol;
-        self.check_access(&place, written.len())?;
-        let types = &protocol.variables[place.variable].indices;
-        place.indices =
-            written.iter().zip(types).map(|(index, ty)| self.assignable(index, ty)).try_collect()?;
+        self.check_access(&place, place.indices.len() + written.len())?;
+        self.add_indices(&mut place, written)?;
         Ok(Target { ty: &protocol.names.declared[&place.variable], first: place, flags: Vec::new() })
     }
 

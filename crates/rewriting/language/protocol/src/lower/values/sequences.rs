@@ -395,12 +395,16 @@ impl<'a> Scope<'a> {
     fn is_unchanged(&self, target: &Place, source: &Form) -> bool {
         let Form::Stored(source) = source else { return false };
         let cells = &self.elements(target).cells;
-        let mut since = self.assigned[source.time..].iter();
-        let is_outdated = |part: &Expr| matches!(&part.kind, ExprKind::Read(read) if self.assigned.iter().skip(read.time).contains(&read.variable));
+        // The beginning of a loop stands for the assignments of its earlier iterations.
+        let is_assigned = |variable: VariableId, time: usize| {
+            self.assigned.iter().skip(time).any(|assigned| assigned.is_none_or(|it| it == variable))
+        };
+        let is_outdated =
+            |part: &Expr| matches!(&part.kind, ExprKind::Read(read) if is_assigned(read.variable, read.time));
         source.variable == target.variable
             && !source.operands().chain(target.operands()).any(|operand| operand.contains(&is_outdated))
             && source.operands().zip_eq(target.operands()).all(|(left, right)| is_same(left, right, &[]))
-            && since.all(|variable| *variable != target.variable && !cells.contains(variable))
+            && !cells.iter().chain([&target.variable]).any(|variable| is_assigned(*variable, source.time))
     }
 
     fn store_element(

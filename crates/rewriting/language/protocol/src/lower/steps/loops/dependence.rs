@@ -1,27 +1,26 @@
-//! The warning about a loop that would have another result if its iterations ran in order.
+//! Finds a read in a loop that would have another result if the iterations ran in order.
 
 use std::ptr;
 
-use paramcheck_rewriting_syntax::ast::data::{self, Binder};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::source::Span;
 
+use super::Order;
 use crate::codes;
-use crate::lower::steps::stale::{conjuncts, different_sides};
-use crate::lower::values::sequences::{POSITION, unchecked_position};
+use crate::lower::steps::forwarding::different_pairs;
+use crate::lower::values::expression::Lowering;
+use crate::lower::values::sequences::unchecked_position;
 use crate::model::{Arithmetic, Expr, ExprKind, FLAG, Local, LocalId, Place, Protocol, Statement};
 
 /// A loop over one name.
-pub(crate) struct Loop<'a> {
-    pub(crate) protocol: &'a Protocol,
-    /// The binder that declares `name`, possibly with others.
-    pub(crate) binder: &'a Binder,
-    pub(crate) name: &'a Local,
+pub(super) struct Loop<'a> {
+    pub(super) protocol: &'a Protocol,
+    pub(super) name: &'a Local,
+    pub(super) order: Order,
     /// The condition for a value to get an iteration, if some values are skipped.
-    pub(crate) is_included: Option<&'a Expr>,
-    pub(crate) body: &'a [Statement],
-    /// The text before the body whose values lowering may have copied into it. They are meant to be old values.
-    pub(crate) preamble: Span,
+    pub(super) is_included: Option<&'a Expr>,
+    pub(super) body: &'a [Statement],
+    /// The [time](Place::time) at which the body begins. An earlier read belongs to a `let` or to the binder.
+    pub(super) start: usize,
 }
 
 /// An index of the form `name + constant`, or a constant.
@@ -102,16 +101,15 @@ impl Access<'_> {
 }
 
 impl Loop<'_> {
-    /// Warns if an iteration may read a place that an earlier one assigns.
+    /// Checks that no iteration may read a place that an earlier one assigns.
     ///
     /// If the values have no order, a read before the assignment is intended: it sees the state before the loop, as in a
     /// synchronous round. A read after it sees only the assignment of its own iteration, and so a state that no run has.
     /// An `assert` is suspect in either position, since it may pass although it fails in every order.
-    pub(crate) fn carried_dependence(&self) -> Option<Diagnostic> {
+    pub(super) fn check_reads(&self) -> Lowering<()> {
         let mut accesses = Accesses::default();
         accesses.add(self.body, &[]);
-        let preamble = self.preamble.start..self.preamble.end;
-        accesses.reads.retain(|read| !preamble.contains(&read.place.span.start));
+        accesses.reads.retain(|read| read.place.time >= self.start);
 
         let is_ordered = self.is_ordered();
         for read in &accesses.reads {
@@ -120,19 +118,18 @@ impl Loop<'_> {
                     && self.may_overlap(written.place, read.place)
                     && !self.skips(written, read.place)
                 {
-                    return Some(self.warning(written.place, read));
+                    return Err(self.error(written.place, read));
                 }
             }
         }
-        None
+        Ok(())
     }
 
     /// Whether a condition keeps all iterations from assigning the place of `read`, as `j != p` does for `p.x`.
     fn skips(&self, written: &Access<'_>, read: &Place) -> bool {
-        let mut conditions =
-            Vec::from_iter(self.is_included.into_iter().flat_map(|test| conjuncts(test.clone(), true)));
+        let mut different = self.is_included.map_or_else(Vec::new, |test| different_pairs(test, true));
         for &(condition, value) in &written.branches {
-            conditions.extend(conjuncts(condition.clone(), value));
+            different.extend(different_pairs(condition, value));
         }
 
         for (assigned, operand) in written.place.operands().zip(read.operands()) {
@@ -142,8 +139,7 @@ impl Loop<'_> {
                 && assigned.is_local(self.name.id)
             {
                 let has = |sides: &[Expr; 2], name| sides.iter().any(|side| side.is_local(name));
-                let mut different = conditions.iter().filter_map(different_sides);
-                if different.any(|sides| has(sides, outer) && has(sides, self.name.id)) {
+                if different.iter().any(|sides| has(sides, outer) && has(sides, self.name.id)) {
                     return true;
                 }
             }
@@ -151,18 +147,8 @@ impl Loop<'_> {
         false
     }
 
-    /// Whether the name ranges over consecutive numbers, or over a sequence.
     fn is_ordered(&self) -> bool {
-        let mut binders = std::iter::successors(Some(self.binder), |binder| binder.next.as_deref());
-        let declaration = binders.find(|binder| binder.names.iter().any(|name| name.text == self.name.name));
-        match declaration.map(|binder| &binder.domain) {
-            Some(data::Type::Range(_) | data::Type::Below(..)) => true,
-            Some(data::Type::Named(alias)) => {
-                self.protocol.names.types.contains_key(&alias.text) && self.name.ty.ends().is_some()
-            }
-            Some(_) => false,
-            None => self.name.name.starts_with(&format!("{POSITION} of ")),
-        }
+        self.order != Order::None
     }
 
     /// Whether `written` in one iteration may be the same place as `read` in a later one.
@@ -211,19 +197,27 @@ impl Loop<'_> {
         }
     }
 
-    fn warning(&self, written: &Place, access: &Access<'_>) -> Diagnostic {
+    fn error(&self, written: &Place, access: &Access<'_>) -> Diagnostic {
         let read = access.place;
         let name = self.protocol.variables[read.variable].name.replace("[]", "").replace(FLAG, "");
         let (iteration, help) = match self.is_ordered() {
-            true => ("an earlier", "use `sum`, or take one step for each element"),
-            false if access.is_asserted => ("another", "move the `assert` before or after the loop"),
-            false => ("another", "read it after the loop, or above the assignment for the old value"),
+            true => (
+                "an earlier",
+                "only a loop over a constant range runs in order; name the old value with `let` above the loop, use `sum`, \
+                or take one step for each element",
+            ),
+            false if access.is_asserted => {
+                ("another", "the iterations have no order; move the `assert` before or after the loop")
+            }
+            false => (
+                "another",
+                "the iterations have no order; read it after the loop, or above the assignment for the old value",
+            ),
         };
 
-        let message =
-            format!("this loop reads the old value of `{name}`, even if {iteration} iteration assigns it");
-        Diagnostic::new(&codes::CARRIED_DEPENDENCE, message, read.span, "read here")
+        let message = format!("this loop reads `{name}`, which {iteration} iteration may assign");
+        Diagnostic::new(&codes::SHARED_BY_ROUNDS, message, read.span, "read here")
             .label(written.span, "assigned here")
-            .help(format!("the iterations are simultaneous; {help}"))
+            .help(help)
     }
 }
