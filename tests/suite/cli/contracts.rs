@@ -54,6 +54,21 @@ fn spin_reports_that_it_is_out_of_memory() {
     assert_eq!(first_result(&run, 3)["unknown"]["reason"], "memory-limit");
 }
 
+/// As macros, the values of this step would expand to terabytes.
+#[test]
+#[ignore = "runs Spin"]
+fn spin_takes_a_long_chain_of_updates() {
+    let text = "var wanted[0..19]: bool = false; var credit: 0..3 = 3; var asked: 0..4 = 0;
+        action ask() when asked < 4 { wanted[5 * asked] := true; asked += 1; }
+        action serve() { for i in 0..19 { if wanted[i] & credit > 0 { credit -= 1; wanted[i] := false; } } }
+        invariant Paid = credit + asked >= 3; invariant Left = credit > 0;";
+    let model = file(&folder("contracts-long-chain"), "credit.rws", text);
+    for (property, code) in [("Paid", 0), ("Left", 1)] {
+        let run = run_with_all(&[&model, "--engine=spin", "--size=1", "-p", property]);
+        assert_eq!(run.code, code, "{property}: {run:?}");
+    }
+}
+
 #[test]
 #[ignore = "runs Spin"]
 fn spin_takes_a_long_step_at_once() {

@@ -5,8 +5,8 @@
 //! therefore those of the structure, with two exceptions:
 //!
 //! - If a property refers to the last step, the variable `did` records the relevant labels.
-//! - Start and join triples and round-robin turns are handled in an intermediate `phase`, which claims
-//!   ignore.
+//! - Start and join triples, round-robin turns and `stored` definitions are handled in an intermediate `phase`, which
+//!   claims ignore.
 //!
 //! Properties are never claims, and each run of Spin checks one. The claim for *never* ends, and thus reports
 //! a violation, as soon as the condition holds. The claim for *eventually* accepts the runs that avoid the
@@ -21,6 +21,7 @@
 
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Budget;
+use paramcheck_program::expression::DefinitionId;
 use paramcheck_program::notation::{Connective, Syntax};
 use paramcheck_program::program::Program;
 use paramcheck_program::query::{Demand, Query};
@@ -36,6 +37,7 @@ mod declare;
 mod heading;
 mod process;
 mod sequence;
+mod stored;
 
 /// The reserved words of Promela, of its LTL formulas, and of the C code that Spin generates.
 #[rustfmt::skip]
@@ -102,8 +104,9 @@ fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
 
 /// Returns an upper bound on the size of Spin's state vector, in bytes.
 pub(crate) fn vector_bytes(structure: &Structure) -> usize {
-    // One word per counter, variable and temporary, plus Spin's overhead for the process and the claim.
-    (structure.counters.len() + structure.variables.len() + temporaries(structure)) * 4 + 256
+    // One word per counter, variable, definition and temporary, plus Spin's overhead for the process and the claim.
+    let Structure { counters, variables, definitions, .. } = structure;
+    (counters.len() + variables.len() + definitions.len() + temporaries(structure)) * 4 + 256
 }
 
 /// Returns the number of temporaries. Simultaneous assignments need one for each value.
@@ -117,6 +120,8 @@ struct Writer<'a> {
     terms: Terms<'a>,
     /// The macro for each triple's guard, if the guard is needed outside the triple's own option.
     may: IndexVec<TripleId, Option<String>>,
+    /// The definitions that are variables instead of macros.
+    stored: Vec<DefinitionId>,
     /// Whether there are phases between steps.
     has_phase: bool,
     phase: String,
@@ -157,9 +162,10 @@ impl<'a> Writer<'a> {
         });
         let may = may.collect();
 
-        let has_phase = !plan.silent.is_empty() || plan.has_choice || plan.takes_turns;
+        let stored = stored::stored_definitions(plan);
+        let has_phase = !plan.silent.is_empty() || plan.has_choice || plan.takes_turns || !stored.is_empty();
         let [phase, process] = ["phase", "system"].map(|name| names.take(name));
-        Ok(Writer { terms, may, has_phase, phase, claims, process })
+        Ok(Writer { terms, may, stored, has_phase, phase, claims, process })
     }
 
     /// Returns the conjunct that excludes the phases between steps, with its connective, or nothing.

@@ -58,11 +58,12 @@ impl Writer<'_> {
         }
 
         if self.has_phase {
-            let first = match (self.terms.plan.has_choice, self.terms.plan.takes_turns) {
-                (true, _) => 2,
-                (false, true) => 1,
-                (false, false) => 0,
-            };
+            let first =
+                match (self.terms.plan.has_choice, self.terms.plan.takes_turns || !self.stored.is_empty()) {
+                    (true, _) => 2,
+                    (false, true) => 1,
+                    (false, false) => 0,
+                };
             let _ = writeln!(
                 text,
                 "byte {} = {first};  /* 0: a step is next; 1: joins, starts, turns; 2: initial values{} */",
@@ -71,6 +72,10 @@ impl Writer<'_> {
             );
         }
 
+        for id in &self.stored {
+            let _ =
+                writeln!(text, "int {};  /* computed after each step */", self.terms.definitions[id.index()]);
+        }
         for number in 0..temporaries(structure) {
             let _ = writeln!(text, "int next_value_{number};");
         }
@@ -96,8 +101,10 @@ impl Writer<'_> {
     /// The macros that conditions need.
     pub(super) fn macros(&self, text: &mut String) {
         let structure = self.terms.structure();
-        for (name, meaning) in self.terms.meanings() {
-            let _ = writeln!(text, "#define {name} {meaning}");
+        for (position, (name, meaning)) in self.terms.meanings().enumerate() {
+            if self.stored.binary_search(&Idx::new(position)).is_err() {
+                let _ = writeln!(text, "#define {name} {meaning}");
+            }
         }
         for (id, triple) in structure.steps() {
             if let Some(name) = &self.may[id] {

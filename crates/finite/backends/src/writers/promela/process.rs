@@ -34,7 +34,7 @@ impl Writer<'_> {
                 let agents = structure.agents.len();
                 let _ = write!(text, "{} = ({} + 1) % {agents}; ", self.terms.turn, self.terms.turn);
             }
-            if self.terms.plan.takes_turns || self.terms.plan.wakes(triple) {
+            if self.terms.plan.takes_turns || self.terms.plan.wakes(triple) || !self.stored.is_empty() {
                 let _ = write!(text, "{phase} = 1; ");
             }
             let _ = writeln!(text, "printf(\"{STEP}{number}: {}\\n\") }}", printable(&what));
@@ -104,12 +104,24 @@ impl Writer<'_> {
                 sequence.push(choice + " fi;\n", variable.initial.len(), false);
             }
         }
+        if structure.assumption.is_some() {
+            self.compute_stored(&mut sequence);
+        }
         sequence
+    }
+
+    /// Appends the statements that give the stored definitions their values in the current state.
+    fn compute_stored(&self, sequence: &mut Sequence) {
+        for id in &self.stored {
+            let meaning = self.terms.meaning(&self.terms.structure().definitions[*id].value);
+            sequence.assign(format!("       {} = {meaning};\n", self.terms.definitions[id.index()]));
+        }
     }
 
     /// Returns the statements that take the start and join triples, and then pass the turn.
     fn settling(&self) -> Sequence {
         let mut sequence = Sequence::default();
+        self.compute_stored(&mut sequence);
         for (id, triple) in self.terms.plan.silent() {
             let what = remark(&format!("{}: {}", id.index(), self.terms.plan.words(id, triple)));
             let guard = self.guard(triple);
