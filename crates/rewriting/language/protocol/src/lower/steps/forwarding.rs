@@ -66,6 +66,8 @@ struct Forwarding<'s, 'a> {
     scope: &'s mut Scope<'a>,
     /// The variables that may be read after an assignment, each with the time of its latest one so far.
     variables: FxHashMap<VariableId, usize>,
+    /// The optional values to which `any` is assigned: the flag of each, with the time.
+    chosen: FxHashSet<(VariableId, usize)>,
     /// The blocks around the current statement, outermost first.
     levels: Vec<Level>,
     /// The names of the quantifiers and sums around the current subexpression.
@@ -95,9 +97,17 @@ pub(crate) fn in_order(
         return Ok(written);
     }
 
+    let mut chosen = FxHashSet::default();
+    Statement::visit(&written, &mut |statement| {
+        if let Statement::Assign { place, value: None } = statement {
+            chosen.extend(scope.protocol.enclosing_flag(place.variable).map(|flag| (flag, place.time)));
+        }
+    });
+
     let mut forwarding = Forwarding {
         scope,
         variables,
+        chosen,
         levels: Vec::new(),
         quantified: Vec::new(),
         differences: Vec::new(),
@@ -207,7 +217,15 @@ impl Forwarding<'_, '_> {
             for operand in target.operands_mut() {
                 *operand = self.portable(operand)?;
             }
-            let stored = value.as_ref().map(|value| self.stored(&target, value)).transpose()?;
+
+            // A parameter decides whether an optional `any` is present, but in the text, that is part of the choice.
+            let flag = self.scope.protocol.enclosing_flag(place.variable).unwrap_or(place.variable);
+            let stored = match &value {
+                Some(value) if !self.chosen.contains(&(flag, place.time)) => {
+                    Some(self.stored(&target, value)?)
+                }
+                Some(_) | None => None,
+            };
             self.record(place.variable, Event::Write { place: target, value: stored });
         }
 
