@@ -255,6 +255,8 @@ fn nearly_all_random_texts_are_valid() {
             (1..=200).map(|seed| paramcheck_rewriting_protocol::lower::load(&random::text(seed, fragment)));
         let errors =
             loaded.filter_map(|it| it.diagnostics.into_iter().find(|it| it.is_error())).collect_vec();
-        assert!(errors.len() <= 20, "{:#?}", errors.iter().map(|error| &error.message).collect_vec());
+
+        // The generator does not avoid a read of what `any` has chosen, nor of what another iteration assigns.
+        assert!(errors.len() <= 30, "{:#?}", errors.iter().map(|error| &error.message).collect_vec());
     }
 }

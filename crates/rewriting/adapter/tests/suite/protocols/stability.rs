@@ -135,12 +135,14 @@ fn survives_clock(text: &str, name: &str) -> bool {
     name == LOCAL_DEADLOCK || text.contains(&format!("invariant {name} "))
 }
 
-/// Reading an assigned place can be a runtime error, and a further read must neither add nor remove it.
+/// An earlier assignment can cause a runtime error, and a further read must neither add nor remove it.
 #[test]
 fn an_unused_let_changes_no_verdict() {
     for (block, expected) in [
-        ("p.n := 0; q.n += 1;", Verdict::Violated),
-        ("lead := q; p.n := 0; lead.n += 1;", Verdict::Violated),
+        ("p.n := 0; q.n += 1;", Verdict::Proved),
+        ("p.n := 1; q.n += 1;", Verdict::Violated),
+        ("lead := q; p.n := 0; lead.n += 1;", Verdict::Proved),
+        ("lead := q; p.n := 1; lead.n += 1;", Verdict::Violated),
         ("for j in P { j.n := 0; } p.n += 1;", Verdict::Proved),
         ("p.n := 0; let old = q.n; let again = old; q.n := 1;", Verdict::Proved),
         ("p.n := any;", Verdict::Proved),

@@ -48,6 +48,15 @@ struct Graph {
     successors: Vec<Vec<Edge>>,
 }
 
+/// The states in which a component without `states` counts as idle, so that an `unfair` step may end its wait.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Idle {
+    /// Those in which it has its initial values. This is the definition.
+    Initially,
+    /// All of them. A local deadlock is then beyond doubt, since no type of these models has a program counter.
+    Always,
+}
+
 /// A step of a [`Graph`].
 struct Edge {
     /// The position of its target.
@@ -89,8 +98,8 @@ impl Graph {
         Some(Graph { states, initial, successors })
     }
 
-    /// Whether a component is a resource, and has values with which every component of its type can start.
-    fn is_unused(&self, instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
+    /// Whether a component has values with which every component of its type can start.
+    fn has_initial_values(&self, instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
         let values =
             |id, state: &State| Vec::from_iter(own_slots(instance, id).iter().map(|slot| state[*slot]));
         let current = values(component, state);
@@ -98,11 +107,29 @@ impl Graph {
 
         let ty = instance.type_of(component);
         let mut peers = instance.net.components().indices().filter(|id| instance.type_of(*id) == ty);
-        instance.protocol.architecture.types[ty].name == bystanders::RESOURCE && peers.all(can_start)
+        peers.all(can_start)
+    }
+
+    /// Whether a component is a resource that has its initial values.
+    fn is_unused(&self, instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
+        instance.protocol.architecture.types[instance.type_of(component)].name == bystanders::RESOURCE
+            && self.has_initial_values(instance, component, state)
+    }
+
+    fn is_idle(&self, instance: &Instance<'_>, component: ComponentId, state: &State, idle: Idle) -> bool {
+        match instance.state_slot(component) {
+            Some(slot) => bystanders::INITIAL_STATES.contains(&instance.protocol.symbol(state[slot])),
+            None => idle == Idle::Always || self.has_initial_values(instance, component, state),
+        }
     }
 
     /// Returns the positions of the states in which a component is stuck.
-    fn where_stuck(&self, interpreter: &Interpreter<'_>, component: ComponentId) -> BTreeSet<usize> {
+    fn where_stuck(
+        &self,
+        interpreter: &Interpreter<'_>,
+        component: ComponentId,
+        idle: Idle,
+    ) -> BTreeSet<usize> {
         let slots = own_slots(interpreter.instance, component);
         let mut stuck = BTreeSet::new();
         for (position, state) in self.states.iter().enumerate() {
@@ -120,8 +147,8 @@ impl Graph {
                 let is_same = |target: usize| {
                     slots.iter().all(|slot| self.states[target][*slot] == self.states[source][*slot])
                 };
-                let is_initial = is_in_initial_state(interpreter.instance, component, &self.states[source]);
-                let mut counted = self.successors[source].iter().filter(|edge| is_initial || !edge.is_unfair);
+                let is_idle = self.is_idle(interpreter.instance, component, &self.states[source], idle);
+                let mut counted = self.successors[source].iter().filter(|edge| is_idle || !edge.is_unfair);
                 counted.all(|edge| earlier.contains(&edge.target) && is_same(edge.target))
             });
             if stuck == earlier {
@@ -142,12 +169,6 @@ fn own_slots(instance: &Instance<'_>, component: ComponentId) -> Vec<SlotId> {
         }
     }
     own
-}
-
-/// Whether a component is in an initial state, or has no states.
-fn is_in_initial_state(instance: &Instance<'_>, component: ComponentId, state: &State) -> bool {
-    let name = instance.state_slot(component).map(|slot| instance.protocol.symbol(state[slot]));
-    name.is_none_or(|name| bystanders::INITIAL_STATES.contains(&name))
 }
 
 /// Returns the protocol of a model without its statistics.
@@ -199,7 +220,7 @@ fn may_stop(interpreter: &Interpreter<'_>, component: ComponentId, state: &State
 }
 
 /// Returns the names of the stuck components, for each local deadlock of an instance; `None` if it is too large.
-fn local_deadlocks(protocol: &Protocol, net: &Net) -> Option<BTreeSet<BTreeSet<String>>> {
+fn local_deadlocks(protocol: &Protocol, net: &Net, idle: Idle) -> Option<BTreeSet<BTreeSet<String>>> {
     let budget = &Budget::unlimited();
     let instance = Instance::new(protocol, net, &signature(protocol, []), budget).unwrap();
     let interpreter = Interpreter::new(&instance, budget);
@@ -207,7 +228,7 @@ fn local_deadlocks(protocol: &Protocol, net: &Net) -> Option<BTreeSet<BTreeSet<S
 
     let mut stuck = vec![BTreeSet::new(); graph.states.len()];
     for (id, component) in net.components().enumerate() {
-        for position in graph.where_stuck(&interpreter, id) {
+        for position in graph.where_stuck(&interpreter, id, idle) {
             stuck[position].insert(component.name.clone());
         }
     }
@@ -221,7 +242,8 @@ fn instances(protocol: &Protocol) -> Vec<Net> {
 /// Returns the property if a small instance has a local deadlock.
 pub(super) fn by_definition(case: &Case) -> BTreeSet<String> {
     let protocol = &without_statistics(case);
-    let is_stuck = |net: &Net| local_deadlocks(protocol, net).is_some_and(|found| !found.is_empty());
+    let is_stuck =
+        |net: &Net| local_deadlocks(protocol, net, Idle::Always).is_some_and(|found| !found.is_empty());
     BTreeSet::from_iter(instances(protocol).iter().any(is_stuck).then(|| NAME.to_owned()))
 }
 
@@ -234,29 +256,27 @@ pub(super) fn compare_instances(case: &Case) -> Vec<Verdict> {
 
     let mut verdicts = Vec::new();
     for net in instances(protocol) {
-        let Some(expected) = local_deadlocks(protocol, &net) else { continue };
+        let Some(expected) = local_deadlocks(protocol, &net, Idle::Initially) else { continue };
         let term = print_term(&protocol.architecture, net.tree());
         let mut instance =
             model.family().unwrap().select(&Selection::Tree(term.clone()), None, budget).unwrap();
         let result = decide(&mut *instance, &[NAME], &Options::default(), budget).unwrap().remove(0);
 
-        let verdict = if expected.is_empty() { Verdict::Proved } else { Verdict::Violated };
-        if let Status::Unknown { unknown } = &result.status {
-            // The definition is met, but says nothing if the system never moves, or if waiting looks like idling.
-            let is_withdrawn =
-                unknown.reason == Reason::Vacuous || unknown.text.contains("unless an `unfair` step");
-            assert!(
-                expected.is_empty() && is_withdrawn,
-                "in {term}, with {expected:?} stuck: {}",
-                unknown.text
-            );
-            continue;
-        }
+        let certain = local_deadlocks(protocol, &net, Idle::Always).expect("the instance is small");
+        let is_vacuous =
+            matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Vacuous);
+        let verdict = if !certain.is_empty() {
+            Verdict::Violated
+        } else if expected.is_empty() && !is_vacuous {
+            Verdict::Proved
+        } else {
+            Verdict::Unknown
+        };
         assert_eq!(result.verdict(), verdict, "in {term}, the stuck components are {expected:?}");
         if let Some(trace) = result.trace() {
             let listed = trace.stuck.as_ref().unwrap().agents.iter().cloned().collect();
             assert!(
-                expected.contains(&listed),
+                expected.contains(&listed) || certain.contains(&listed),
                 "in {term}, the trace has {listed:?}, but not one of {expected:?}"
             );
         }

@@ -144,7 +144,7 @@ impl Limit {
                 FLAG,
                 "!big",
                 format!(
-                    "{} big := {};",
+                    "for once in bool {{ {} assert {}; }} big := true;",
                     list(" ", &|i| format!("let t{i} = true;")),
                     list(" & ", &|i| format!("t{i}"))
                 ),
