@@ -73,7 +73,7 @@ pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::R
     })
 }
 
-/// Whether `path` is a regular file that this user may not change. One that nobody may change is read-only even for root.
+/// Whether `path` is a regular file that this user may not change. One without any write permission is read-only even for root.
 pub fn is_read_only(path: &Path) -> bool {
     let Some(metadata) = fs::metadata(path).ok().filter(Metadata::is_file) else { return false };
     #[cfg(unix)]

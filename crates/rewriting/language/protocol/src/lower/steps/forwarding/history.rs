@@ -55,7 +55,7 @@ struct Known {
     name: Local,
 }
 
-/// What some statements have done to a place.
+/// The effect of some statements on a place.
 struct Effect {
     /// The condition that they have assigned it.
     hit: Expr,
