@@ -282,6 +282,18 @@ fn an_edit_to_a_prover_does_not_recompile_the_test_support() {
 }
 
 #[test]
+fn the_search_of_instances_knows_no_prover() {
+    let all = dependencies("dependencies");
+    let mut pending = vec!["rewriting/instances/search"];
+    while let Some(user) = pending.pop() {
+        for used in &all[user] {
+            assert!(!used.contains("/provers/") && used != "rewriting/strategy", "{user} depends on {used}");
+            pending.push(used);
+        }
+    }
+}
+
+#[test]
 fn the_model_of_a_protocol_is_the_lowest_layer_of_its_crate() {
     let mut files = files();
     files.retain(|(name, _)| name.starts_with("crates/rewriting/language/protocol/src/model"));
@@ -315,6 +327,7 @@ fn the_root_has_no_engine_as_a_dev_dependency() {
         let is_allowed = is_trusted(used)
             || used.contains("tests/")
             || used == "rewriting/strategy"
+            || used == "rewriting/instances/search"
             || used == "finite/program";
         assert!(is_allowed, "move the tests that need {used} to a crate");
     }

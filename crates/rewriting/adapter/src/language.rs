@@ -52,7 +52,7 @@ static INFO: Info = Info {
     extensions: &paramcheck_rewriting_rules::EXTENSIONS,
     has_parameters: true,
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
-    reductions: paramcheck_rewriting_strategy::instances::encoded::REDUCTIONS,
+    reductions: paramcheck_rewriting_search::encoded::REDUCTIONS,
     invariants: paramcheck_rewriting_strategy::INVARIANTS,
     formats: &concat::<_, { 2 + formula::FORMATS.len() + net::FORMATS.len() }>(
         &concat::<_, { 2 + formula::FORMATS.len() }>(&[expanded::RWS, smt::SMT], &formula::FORMATS),

@@ -17,14 +17,11 @@
 //!
 //! This crate reads no file and starts no process. Other verifiers run on the host that the caller provides.
 
-pub mod fairness;
-pub mod instances;
+mod explorer;
 pub mod methods;
-mod recheck;
 pub mod remarks;
 pub mod repair;
 pub mod schedule;
-pub mod subject;
 pub mod task;
 mod tuning;
 mod verdict;
@@ -36,6 +33,5 @@ pub use methods::mona::reconcile::{EngineResults, reconcile};
 pub use paramcheck_rewriting_automata::strategy::InvariantChoice;
 pub use paramcheck_rewriting_successors::nets::system::Reach;
 pub use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
-pub use recheck::recheck;
 pub use tuning::{EngineChoice, INVARIANTS, MonaSetup, Tuning, parse_invariants};
 pub use verdict::{ClauseProof, Explored, PotentialCounterexample, Proved, Status, Unresolved, Vacuous};

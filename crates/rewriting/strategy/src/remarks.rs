@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::fairness::{granted, strongest};
+use paramcheck_rewriting_search::sweep::Query;
 
 use crate::Status;
-use crate::fairness::{granted, strongest};
-use crate::instances::sweep::Query;
 use crate::task::Task;
 use crate::views::Problem;
 

@@ -22,10 +22,9 @@ use paramcheck_rewriting_certificate::data::document::{AnyProof, Document, VERSI
 use paramcheck_rewriting_certificate::data::ranking::Ranking;
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_certificate::{ClauseProofs, Subject, visit_clause_proofs};
+use paramcheck_rewriting_search::sizes::searched_sizes;
+use paramcheck_rewriting_search::starts::Starts;
 use rustc_hash::FxHashMap;
-
-use crate::instances::sizes::searched_sizes;
-use crate::instances::starts::Starts;
 
 /// A part of a document that holds proofs by clauses about one theory.
 enum Place<'a> {
@@ -41,7 +40,11 @@ enum Address {
 }
 
 /// Replaces the initial state of `document` if it is none of the model, and another one is found.
-pub fn repair_start(subject: crate::subject::Subject<'_>, document: &mut Document, budget: &Budget) {
+pub fn repair_start(
+    subject: paramcheck_rewriting_search::subject::Subject<'_>,
+    document: &mut Document,
+    budget: &Budget,
+) {
     let protocol = subject.protocol;
     if Start::read(protocol, document.initial.as_ref(), budget).is_ok() {
         return;

@@ -13,10 +13,10 @@ use paramcheck_driver::share;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_search::subject::Invalid;
+use paramcheck_rewriting_search::sweep::Query;
 
-use crate::instances::sweep::Query;
 use crate::methods::{JointMethod, Method, PARTS, Role, Start, TABLE, Turn};
-use crate::subject::Invalid;
 use crate::task::{Attempt, Decision, Ending, Proof, Record, Task};
 use crate::tuning::rounds::{FAULTY_ROUNDS, FIRST_BUDGET, PREMISE_ROUNDS, ROUNDS, USUAL_SIZE};
 use crate::views::Problem;

@@ -1,8 +1,10 @@
 //! The verdict on a safety property of a system without variables, with its evidence.
 
-use paramcheck_interface::{Reason, Unknown};
+use paramcheck_base::limits::Stop;
+use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_automata::kind::InvariantKind;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
+use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma};
@@ -56,6 +58,18 @@ pub struct StatedLemmas {
     pub partial: Vec<String>,
     /// Whether the proof needs no inferred clause, except about the topology.
     pub are_inductive: bool,
+}
+
+/// Interprets the certificate checker's result for `property`: accepted, or stopped by a limit.
+///
+/// # Errors
+/// The checker has rejected the certificate.
+pub(crate) fn accepted(property: &str, checked: Result<(), Rejection>) -> Result<Result<(), Stop>, Bug> {
+    match checked {
+        Ok(()) => Ok(Ok(())),
+        Err(Rejection::Stopped(stop)) => Ok(Err(stop)),
+        Err(why) => Err(Bug::new(format!("the checker rejects the certificate of `{property}`: {why}"))),
+    }
 }
 
 /// The reason for an unknown result that more work would not change.

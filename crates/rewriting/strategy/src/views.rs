@@ -19,6 +19,7 @@ mod lemmas;
 mod reduced;
 mod relaxed;
 mod search;
+mod smt;
 mod solved;
 pub mod system;
 pub mod theory;
@@ -29,6 +30,7 @@ pub(crate) use generalized::GeneralizedView;
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
 pub(crate) use relaxed::RelaxedView;
+pub use smt::smt_properties;
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
@@ -43,16 +45,16 @@ use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::generalization::Source;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
+use paramcheck_rewriting_search::pinning;
+use paramcheck_rewriting_search::sizes::{largest_size, searched_sizes};
+use paramcheck_rewriting_search::subject::Subject;
+use paramcheck_rewriting_search::sweep::Observations;
 use paramcheck_rewriting_translation::expansion::Expansion;
 
 use self::arithmetic::Arithmetic;
 use self::solved::Solved;
 use self::system::decider::Decider;
 use crate::Tuning;
-use crate::instances::pinning;
-use crate::instances::sizes::{largest_size, searched_sizes};
-use crate::instances::sweep::Observations;
-use crate::subject::Subject;
 use crate::task::Ending;
 
 /// A value that is computed once, unless the allowance ends first.

@@ -14,10 +14,10 @@ use paramcheck_interface::{
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::fairness::granted;
-use paramcheck_rewriting_strategy::instances::encoded::search_limits;
-use paramcheck_rewriting_strategy::instances::sweep::{Query, Sweep, Totals, Unsearched};
-use paramcheck_rewriting_strategy::subject::Invalid;
+use paramcheck_rewriting_search::encoded::search_limits;
+use paramcheck_rewriting_search::fairness::granted;
+use paramcheck_rewriting_search::subject::Invalid;
+use paramcheck_rewriting_search::sweep::{Query, Sweep, Totals, Unsearched};
 use paramcheck_rewriting_strategy::views::counters::equations;
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::expansion::LiveExpansion;

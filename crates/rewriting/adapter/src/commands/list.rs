@@ -9,7 +9,7 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::enumeration::not_enumerated;
+use paramcheck_rewriting_search::enumeration::not_enumerated;
 use paramcheck_rewriting_unfolding::census::{self, census};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::path::Paths;

@@ -9,7 +9,7 @@ use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_strategy::instances::pinning;
+use paramcheck_rewriting_search::pinning;
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Record, Task};
 use paramcheck_rewriting_strategy::views::{Problem, Storage};

@@ -11,16 +11,16 @@ use paramcheck_checker::{Declined, Finding, Limits, Space, commands, needs_all_r
 use paramcheck_interface::{Bug, Decided, Failure, Options, PropertyId, Reason};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_search::encoded::{Violated, search_limits};
+use paramcheck_rewriting_search::ground::{Ground, Task};
+use paramcheck_rewriting_search::initial::initial_state;
+use paramcheck_rewriting_search::interpreted::InterpretedSpace;
+use paramcheck_rewriting_search::random::family::representation;
+use paramcheck_rewriting_search::random::shrink::with_fewer_steps;
+use paramcheck_rewriting_search::safety::not_built;
+use paramcheck_rewriting_search::starts::Starts;
+use paramcheck_rewriting_search::subject::obligations;
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::instances::encoded::{Violated, search_limits};
-use paramcheck_rewriting_strategy::instances::ground::{Ground, Task};
-use paramcheck_rewriting_strategy::instances::initial::initial_state;
-use paramcheck_rewriting_strategy::instances::interpreted::InterpretedSpace;
-use paramcheck_rewriting_strategy::instances::random::family::representation;
-use paramcheck_rewriting_strategy::instances::random::shrink::with_fewer_steps;
-use paramcheck_rewriting_strategy::instances::safety::not_built;
-use paramcheck_rewriting_strategy::instances::starts::Starts;
-use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_unfolding::net::Net;
 
 use crate::model::RewritingModel;

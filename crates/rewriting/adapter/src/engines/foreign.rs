@@ -8,12 +8,12 @@ use paramcheck_checker::verifiers::Verifier;
 use paramcheck_checker::{Declined, Finding, Integers, Proof, Request, commands};
 use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_search::encoded::{Violated, Wanted, search_limits};
+use paramcheck_rewriting_search::ground::Ground;
+use paramcheck_rewriting_search::random::shrink::with_fewer_steps;
+use paramcheck_rewriting_search::safety::not_built;
+use paramcheck_rewriting_search::starts::Starts;
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::instances::encoded::{Violated, Wanted, search_limits};
-use paramcheck_rewriting_strategy::instances::ground::Ground;
-use paramcheck_rewriting_strategy::instances::random::shrink::with_fewer_steps;
-use paramcheck_rewriting_strategy::instances::safety::not_built;
-use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_unfolding::net::Net;
 
 use super::bounded::tasks;

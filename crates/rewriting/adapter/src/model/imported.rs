@@ -5,7 +5,7 @@ use paramcheck_interface::{Bug, CheckResult, Failure, Property, Reason, Unknown}
 use paramcheck_rewriting_cubicle::import;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_strategy::instances::safety::Counterexample;
+use paramcheck_rewriting_search::safety::Counterexample;
 use paramcheck_text::source::SourceFile;
 
 use super::RewritingModel;

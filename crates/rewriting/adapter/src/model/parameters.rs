@@ -6,7 +6,7 @@ use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_protocol::codes::{CONTRADICTORY, VACUOUS_INSTANCE};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::VariableId;
-use paramcheck_rewriting_strategy::instances::sizes::least_selection;
+use paramcheck_rewriting_search::sizes::least_selection;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_text::diagnostic::Diagnostic;
 

@@ -10,7 +10,7 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions, Goal, Temporal};
 use paramcheck_rewriting_rules::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_rules::error::NamedError;
-use paramcheck_rewriting_strategy::instances::safety::Violation;
+use paramcheck_rewriting_search::safety::Violation;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;

@@ -12,7 +12,7 @@ use paramcheck_driver::text::with_bounds;
 use paramcheck_interface::{Bound, Extent};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::sizes::{Counts, counts_of, created_by};
+use paramcheck_rewriting_search::sizes::{Counts, counts_of, created_by};
 use paramcheck_text::counts::plural;
 
 /// The maximum number of additions in [`maximum_counts`].

@@ -3,9 +3,9 @@
 //! With `assume #Node <= 3`, three identifiers suffice. The verdict then needs no exception.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
-use paramcheck_rewriting_strategy::instances::sizes::largest_admitted;
-use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_search::enumeration::Enumeration;
+use paramcheck_rewriting_search::sizes::largest_admitted;
+use paramcheck_rewriting_search::starts::Starts;
 
 use crate::model::RewritingModel;
 

@@ -7,8 +7,8 @@ use paramcheck_interface::{Certified, CheckResult, Failure, Kind, Property, Prop
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{Document, FORMAT, VERSION};
 use paramcheck_rewriting_certificate::{NoClaim, Subject, read_document};
-use paramcheck_rewriting_strategy::fairness::strength;
-use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
+use paramcheck_rewriting_search::fairness::strength;
+use paramcheck_rewriting_search::starts::limit::SizeRecord;
 use paramcheck_rewriting_strategy::repair;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
 use paramcheck_text::source::SourceFile;

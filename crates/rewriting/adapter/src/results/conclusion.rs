@@ -19,9 +19,9 @@ use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::{DEADLOCK, Goal};
-use paramcheck_rewriting_strategy::instances::starts::Starts;
-use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
-use paramcheck_rewriting_strategy::instances::sweep::ranges_beyond_bounds;
+use paramcheck_rewriting_search::starts::Starts;
+use paramcheck_rewriting_search::starts::limit::SizeRecord;
+use paramcheck_rewriting_search::sweep::ranges_beyond_bounds;
 use rustc_hash::FxHashMap;
 
 use super::local_deadlock::{StuckComponent, limits, refer_to_local_deadlock, stuck_component};

@@ -11,7 +11,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::instances::sizes::largest_size;
+use paramcheck_rewriting_search::sizes::largest_size;
 use paramcheck_rewriting_unfolding::term::WITH;
 
 use super::conclusion::Concluder;

@@ -7,7 +7,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::live::{Strength, print};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::fairness::{granted, level, strongest};
+use paramcheck_rewriting_search::fairness::{granted, level, strongest};
 
 use crate::model::{RewritingModel, sizes};
 

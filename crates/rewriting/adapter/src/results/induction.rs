@@ -14,7 +14,7 @@ use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, ExprOrigin, Initial, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
-use paramcheck_rewriting_strategy::subject::Subject;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_strategy::views::FailingSteps;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;

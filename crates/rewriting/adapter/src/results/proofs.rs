@@ -17,7 +17,7 @@ use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::fairness::level;
+use paramcheck_rewriting_search::fairness::level;
 use paramcheck_rewriting_strategy::task::{self, Exhaustive, RecurrenceProof, Task};
 use paramcheck_rewriting_strategy::views::Problem;
 use paramcheck_rewriting_strategy::{Proved, remarks};

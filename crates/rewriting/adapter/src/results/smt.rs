@@ -11,6 +11,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_smt::{self as smt, Export, Gap, NotValidated};
 use paramcheck_rewriting_strategy::task::SmtGap;
 use paramcheck_rewriting_strategy::views::Problem;
+use paramcheck_rewriting_strategy::views::smt_properties;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_text::reading::excerpt;
 
@@ -111,7 +112,7 @@ fn add_obligation(model: &RewritingModel, name: &str, gap: &Gap, result: &mut Ch
     }
 
     let property = gap.property;
-    let properties = model.subject().smt_properties();
+    let properties = smt_properties(model.subject());
     let invariants = Vec::from_iter(properties.iter().map(|property| property.goal));
     let declared = properties.into_iter().find(|property| property.name == name);
     let diagnosis = match (gap.counterexample.clone(), declared) {
@@ -223,7 +224,7 @@ pub(crate) fn validate(
         return Ok(false);
     }
 
-    let properties = model.subject().smt_properties();
+    let properties = smt_properties(model.subject());
     let Ok(mut export) = Export::new(&model.protocol, &properties, budget) else { return Ok(false) };
     match export.validate(STEPS) {
         Ok(steps) => Ok(steps > 0),

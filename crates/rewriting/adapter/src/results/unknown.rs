@@ -16,12 +16,10 @@ use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::random::swarm::Coverage;
-use paramcheck_rewriting_strategy::instances::sizes::{
-    Counts, balanced_counts, counts_of, is_within, leaves_room,
-};
-use paramcheck_rewriting_strategy::instances::starts::Starts;
-use paramcheck_rewriting_strategy::instances::sweep::Observations;
+use paramcheck_rewriting_search::random::swarm::Coverage;
+use paramcheck_rewriting_search::sizes::{Counts, balanced_counts, counts_of, is_within, leaves_room};
+use paramcheck_rewriting_search::starts::Starts;
+use paramcheck_rewriting_search::sweep::Observations;
 use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
 use paramcheck_rewriting_strategy::views::Problem;
 use paramcheck_rewriting_strategy::views::counters::needs_reduction;

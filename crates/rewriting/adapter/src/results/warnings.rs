@@ -15,9 +15,9 @@ use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, bui
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::error::{Count, ErrorFormula};
-use paramcheck_rewriting_strategy::instances::sizes::Counts;
-use paramcheck_rewriting_strategy::instances::starts::Starts;
-use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
+use paramcheck_rewriting_search::sizes::Counts;
+use paramcheck_rewriting_search::starts::Starts;
+use paramcheck_rewriting_search::sweep::{Observations, Query, Sweep};
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
 use paramcheck_rewriting_strategy::{Tuning, Vacuous};

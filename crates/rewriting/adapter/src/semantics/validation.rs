@@ -11,7 +11,7 @@ use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Step;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::instances::sweep::Query;
+use paramcheck_rewriting_search::sweep::Query;
 use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
 use paramcheck_text::counts::plural;
 

@@ -9,7 +9,7 @@ use paramcheck_rewriting_protocol::model::Response;
 use paramcheck_rewriting_protocol::property::Temporal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::live::Fairness;
-use paramcheck_rewriting_strategy::instances::temporal::{Refutation, judge};
+use paramcheck_rewriting_search::temporal::{Refutation, judge};
 
 /// Returns the property if it is a response whose quantified names say more than one component does.
 pub(crate) fn with_bindings<'t>(instance: &Instance<'_>, temporal: &'t Temporal) -> Option<&'t Response> {

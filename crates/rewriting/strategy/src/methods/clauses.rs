@@ -17,14 +17,14 @@ use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, Outcomes, Th
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::bounds::is_doubtful;
+use paramcheck_rewriting_search::encoded::{Finder, Run, Violated};
+use paramcheck_rewriting_search::safety::recheck;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_temporal::system::End;
 
 use self::prover::{ClauseProver, Searched, proved_claims, stated_lemmas};
-use crate::instances::bounds::is_doubtful;
-use crate::instances::encoded::{Finder, Run, Violated};
-use crate::instances::safety::recheck;
 use crate::methods::{JointMethod, Turn};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
 use crate::tuning::rounds::{DEADLOCK_DIAGNOSIS_ROUND, SECOND_DIAGNOSIS_ROUND};

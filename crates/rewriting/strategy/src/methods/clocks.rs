@@ -5,13 +5,13 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Reason;
 use paramcheck_rewriting_rules::bounds::MAX_NUMBER;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::encoded::search_limits;
+use paramcheck_rewriting_search::enumeration::Enumeration;
+use paramcheck_rewriting_search::sweep::clocks::ClockSearch;
 use rustc_hash::FxHashSet;
 
 use super::Method;
 use crate::Status;
-use crate::instances::encoded::search_limits;
-use crate::instances::enumeration::Enumeration;
-use crate::instances::sweep::clocks::ClockSearch;
 use crate::task::{Attempt, Ending, Task};
 use crate::tuning::clocks::{EARLY_PARTS, FIRST_ROUND, FURTHER_SIZES};
 use crate::views::Problem;

@@ -8,9 +8,9 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::generalization::RANGES;
 use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_search::encoded::{Run, Violated};
 
 use super::{JointMethod, Turn};
-use crate::instances::encoded::{Run, Violated};
 use crate::schedule::Scheduler;
 use crate::task::{Attempt, Decision, Ending, Proof, Task, require};
 use crate::tuning::rounds::{GENERALIZED_LAG, GENERALIZED_ROUND};

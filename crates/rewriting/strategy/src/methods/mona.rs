@@ -10,7 +10,7 @@ use paramcheck_rewriting_wsks::mona::Means;
 
 use self::program::ProgramSolver;
 use super::sets::conclude;
-use crate::instances::explorer::Explorer;
+use crate::explorer::Explorer;
 use crate::methods::{Method, Turn};
 use crate::task::{Ending, Obstacle};
 use crate::views::{Problem, SystemView};

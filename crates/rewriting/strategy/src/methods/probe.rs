@@ -6,12 +6,12 @@ use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::recheck::recheck;
 use paramcheck_rewriting_successors::nets::system::Reach;
 
 use crate::Status;
-use crate::instances::explorer::Explorer;
+use crate::explorer::Explorer;
 use crate::methods::{Method, Turn};
-use crate::recheck::recheck;
 use crate::task::{Attempt, Decision, Ending, Obstacle, Task, require};
 use crate::tuning::probes::{FIRST_ROUND, STATE_PARTS};
 use crate::verdict::not_proved;

@@ -17,15 +17,15 @@ use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_ranking::{Gap, Skipped, explain};
 use paramcheck_rewriting_rules::live::Fairness;
+use paramcheck_rewriting_search::fairness::{below, granted, strongest};
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_translation::monitor::{Case, Monitor};
 
 use self::prover::{NoRanking, RankingProver};
-use crate::fairness::{below, granted, strongest};
 use crate::methods::{Input, Method, over_inputs};
-use crate::recheck::accepted;
-use crate::subject::Subject;
 use crate::task::{Attempt, Ending, Obstacle, Proof, Task, require};
 use crate::tuning::rounds::ORDERS_ROUND;
+use crate::verdict::accepted;
 use crate::views::counters::needs_reduction;
 use crate::views::{Guide, Problem};
 

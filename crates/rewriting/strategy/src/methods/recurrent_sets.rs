@@ -15,14 +15,14 @@ use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::temporal::Continuation;
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::encoded::Violated;
+use paramcheck_rewriting_search::fairness::{below, granted, strongest};
 use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_translation::expansion::Variables;
 use rustc_hash::FxHashSet;
 
 use self::prover::{Approach, prove_claim};
 use crate::Status;
-use crate::fairness::{below, granted, strongest};
-use crate::instances::encoded::Violated;
 use crate::methods::{Input, Method, over_inputs};
 use crate::task::{Ending, Obstacle, Proof, RecurrenceProof, Task};
 use crate::views::{LiveView, Problem};

@@ -6,11 +6,11 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_rewriting_search::enumeration::Enumeration;
+use paramcheck_rewriting_search::subject::Invalid;
+use paramcheck_rewriting_search::sweep::{Query, Totals};
 
-use crate::instances::enumeration::Enumeration;
-use crate::instances::sweep::{Query, Totals};
 use crate::methods::{JointMethod, Turn};
-use crate::subject::Invalid;
 use crate::task::{Attempt, Ending, Exhaustive, Proof, Task};
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};

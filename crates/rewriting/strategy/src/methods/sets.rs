@@ -10,7 +10,7 @@ use paramcheck_rewriting_automata::direct::Search;
 use paramcheck_rewriting_automata::strategy::InvariantChoice;
 
 use self::assuming::Assuming;
-use crate::instances::explorer::Explorer;
+use crate::explorer::Explorer;
 use crate::methods::{Input, Method, over_inputs};
 use crate::task::{Attempt, Ending, Obstacle, Task, require};
 use crate::views::{Problem, SystemView};

@@ -9,9 +9,9 @@ use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::random::family::Family;
+use paramcheck_rewriting_search::random::swarm::Swarm;
 
-use crate::instances::random::family::Family;
-use crate::instances::random::swarm::Swarm;
 use crate::methods::{JointMethod, Turn};
 use crate::task::{Attempt, Ending, Task, require};
 use crate::tuning::swarm::{

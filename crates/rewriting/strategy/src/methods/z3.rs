@@ -21,6 +21,7 @@ use crate::task::{Attempt, Ending, Obstacle, SmtGap, Task, require};
 use crate::tuning::rounds::SMT_ROUND;
 use crate::views::Problem;
 use crate::views::arithmetic::computes;
+use crate::views::smt_properties;
 
 /// Starts the method. Its first turn of a round checks the properties as they are written, and its second infers lemmas.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
@@ -70,7 +71,7 @@ impl<'s> Search<'s> {
         let lemmas = problem.solved.borrow().lemmas.clone();
         Search {
             purpose,
-            inference: Inference::new(subject.protocol, signature, &subject.smt_properties(), lemmas),
+            inference: Inference::new(subject.protocol, signature, &smt_properties(subject), lemmas),
         }
     }
 }

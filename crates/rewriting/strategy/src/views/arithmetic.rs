@@ -3,8 +3,7 @@
 use paramcheck_rewriting_lemmas::places::is_net;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::{Body, Expr, ExprKind, Protocol, Statement};
-
-use crate::subject::Subject;
+use paramcheck_rewriting_search::subject::Subject;
 
 /// The use of numbers in a model.
 #[derive(Clone, Copy)]

@@ -12,9 +12,8 @@ use paramcheck_rewriting_protocol::model::{
 };
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::Samples;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_translation::counters::{Equation, Reduction};
-
-use crate::subject::Subject;
 
 /// The equations for a model.
 #[derive(Default)]

@@ -9,14 +9,14 @@ use paramcheck_interface::{Inclusion, Kind, Property};
 use paramcheck_rewriting_certificate::generalization::{Generalization, RANGES, Source};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Statement};
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_search::pinning;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::ast::data::Definition;
 use paramcheck_rewriting_syntax::print::{one_line, print};
 
 use super::{Problem, Storage};
 use crate::Tuning;
-use crate::instances::pinning;
-use crate::subject::Subject;
 
 /// The least value of a named constant that is replaced. The samples of the provers get beyond smaller ones.
 const LARGE_CONSTANT: i64 = 4;

@@ -15,11 +15,11 @@ use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
 use paramcheck_rewriting_rules::live::Strength;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
 use super::{Problem, TheoryView};
-use crate::subject::Subject;
 use crate::task::{Decision, Ending, Obstacle, Proof, Task, require};
 use crate::work::{SAMPLES, metered};
 

@@ -1,9 +1,9 @@
 //! The further problems through which one invariant serves the proof of another property.
 
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+use paramcheck_rewriting_search::subject::Subject;
 
 use super::{Problem, Storage};
-use crate::subject::Subject;
 
 /// The number of times that the provers may start again with more lemmas.
 pub(super) const MAX_VERSIONS: usize = 3;

@@ -6,10 +6,10 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Kind, Property, PropertyId};
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_translation::counters::{Claim, NoReduction, Obligation, Reduction};
 
 use super::{Problem, Storage};
-use crate::subject::Subject;
 use crate::task::{CounterGap, Ending, Obstacle, require};
 use crate::views::counters::{equations, needs_equation};
 

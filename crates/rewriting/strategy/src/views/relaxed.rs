@@ -4,9 +4,9 @@ use paramcheck_rewriting_certificate::relaxation::Relaxation;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::bounds::Population;
+use paramcheck_rewriting_search::subject::Subject;
 
 use super::{Problem, Storage};
-use crate::subject::Subject;
 
 /// The greatest size of the smallest instance with which one that has three more components can be sampled.
 const MAX_SMALLEST: usize = MAX_ELEMENTS - 3;

@@ -16,15 +16,15 @@ use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::live::Fairness;
 use paramcheck_rewriting_rules::live::violation::Violation as LiveViolation;
 use paramcheck_rewriting_rules::system::System;
+use paramcheck_rewriting_search::encoded::{Finder, Run, Violated};
+use paramcheck_rewriting_search::net::ExpansionNet;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
 use paramcheck_rewriting_translation::expansion::TrivialExpansion;
 use paramcheck_rewriting_translation::expansion::{Expansion, LiveExpansion, Variables};
 
 use self::decider::Decider;
 use self::vacuity::vacuous;
-use crate::instances::encoded::{Finder, Run, Violated};
-use crate::instances::net::ExpansionNet;
-use crate::subject::Subject;
 use crate::task::{Attempt, Decision, Ending, Proof, Task, require};
 use crate::views::Problem;
 use crate::{Proved, Vacuous};

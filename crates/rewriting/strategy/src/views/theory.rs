@@ -10,9 +10,9 @@ use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::{BUILT_IN_LEMMA, Expr, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
-use crate::subject::Subject;
 use crate::task::Ending;
 use crate::views::{Guide, Problem};
 use crate::work::{THEORY, translating};

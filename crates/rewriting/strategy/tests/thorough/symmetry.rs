@@ -11,8 +11,8 @@ use paramcheck_explicit::system::{Packed, State as _};
 use paramcheck_rewriting_protocol::instance::{Instance, State, component, reference, signature};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Type};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_search::safety::{Violation, search};
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::instances::safety::{Violation, search};
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::nets::system::symmetry::Family;
 use paramcheck_rewriting_successors::system::ProtocolSystem;
@@ -123,7 +123,7 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
     let violations = conditions.chain([Violation::Fault]).collect_vec();
     let [plain, reduced] = [Reduction::None, Reduction::Symmetry].map(|reduction| {
         let searched = search(&instance, &system, &violations.iter().collect_vec(), reduction, &limits);
-        let length = |found: paramcheck_rewriting_strategy::instances::safety::Found| match found.unwrap() {
+        let length = |found: paramcheck_rewriting_search::safety::Found| match found.unwrap() {
             Status::Proved(()) => None,
             Status::Violated(run) => Some(run.steps.len()),
             Status::Unknown(unknown) => panic!("{unknown:?}"),

@@ -9,9 +9,9 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_rules::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::instances::encoded::{Finder, Run, Violated};
+use paramcheck_rewriting_search::encoded::{Finder, Run, Violated};
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_strategy::schedule::solve;
-use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_strategy::task::{Decision, Task};
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
 use paramcheck_rewriting_strategy::{

@@ -7,8 +7,8 @@ use paramcheck_checker::verifiers::{EXPLICIT, Verifier, within_crosscheck};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, CheckResult, Emulated, Options, Reason, Unknown, Verdict};
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_search::encoded::{Encoded, Wanted};
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::instances::encoded::{Encoded, Wanted};
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 
 use super::Row;

@@ -8,8 +8,8 @@ use paramcheck_interface::Unknown;
 use paramcheck_rewriting_protocol::model::{ActionId, Protocol};
 use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_rules::component::{PortId, TypeId};
-use paramcheck_rewriting_strategy::instances::encoded::Prepared;
-use paramcheck_rewriting_strategy::instances::safety::search;
+use paramcheck_rewriting_search::encoded::Prepared;
+use paramcheck_rewriting_search::safety::search;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 
 /// The parts of a model that have not fired so far.

@@ -14,7 +14,7 @@ use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::safety::Counterexample;
+use paramcheck_rewriting_search::safety::Counterexample;
 use paramcheck_rewriting_unfolding::term::{WITH, parse_term, print_term};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;

@@ -5,7 +5,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bounds, Failure, Selection};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::instances::sizes::largest_size;
+use paramcheck_rewriting_search::sizes::largest_size;
 use paramcheck_rewriting_unfolding::enumerate::smallest_size;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::reading::shortened;

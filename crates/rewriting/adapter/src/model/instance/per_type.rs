@@ -8,7 +8,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::Failure;
 use paramcheck_rewriting_rules::rule::Rule;
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_strategy::instances::sizes::{Counts, created_by};
+use paramcheck_rewriting_search::sizes::{Counts, created_by};
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::reading::shortened;
 

@@ -9,8 +9,8 @@ use paramcheck_driver::text::with_bounds;
 use paramcheck_interface::{Extent, Failure, Scope, Selection, Settings};
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
-use paramcheck_rewriting_strategy::instances::sizes::MAX_SIZE;
+use paramcheck_rewriting_search::enumeration::Enumeration;
+use paramcheck_rewriting_search::sizes::MAX_SIZE;
 use paramcheck_rewriting_unfolding::enumerate::{
     balanced_tree, nearest_sizes, smallest_size, smallest_tree, trees_with_counts, trees_within,
 };

@@ -7,7 +7,7 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_ranking::examples::{Example, Helpful, Role};
 use paramcheck_rewriting_ranking::{Gap, explain};
-use paramcheck_rewriting_strategy::fairness::granted;
+use paramcheck_rewriting_search::fairness::granted;
 use paramcheck_rewriting_strategy::methods::ranking::diagnosis::examples;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_unfolding::unfold::unfold;

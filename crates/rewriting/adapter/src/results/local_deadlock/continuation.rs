@@ -12,8 +12,8 @@ use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
-use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
-use paramcheck_rewriting_strategy::instances::temporal::Refutation;
+use paramcheck_rewriting_search::stuck::StuckTest;
+use paramcheck_rewriting_search::temporal::Refutation;
 use paramcheck_text::counts::plural;
 use rustc_hash::FxHashMap;
 

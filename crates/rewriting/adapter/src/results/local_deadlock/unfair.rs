@@ -14,7 +14,7 @@ use paramcheck_rewriting_protocol::local_deadlock::{LocalDeadlock, Watched, init
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, PortTransition, Protocol, Statement};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
-use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
+use paramcheck_rewriting_search::stuck::StuckTest;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use rustc_hash::FxHashSet;
 

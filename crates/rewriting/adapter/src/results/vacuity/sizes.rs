@@ -11,10 +11,10 @@ use paramcheck_rewriting_protocol::codes::VACUOUS_INSTANCE;
 use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_strategy::instances::sizes::{largest_size, may_exceed, tree_with_at_least};
-use paramcheck_rewriting_strategy::instances::starts::Starts;
-use paramcheck_rewriting_strategy::instances::starts::limit::SizeRecord;
-use paramcheck_rewriting_strategy::subject::Subject;
+use paramcheck_rewriting_search::sizes::{largest_size, may_exceed, tree_with_at_least};
+use paramcheck_rewriting_search::starts::Starts;
+use paramcheck_rewriting_search::starts::limit::SizeRecord;
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::Findings;

@@ -3,9 +3,9 @@
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::model::{ExprKind, build};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_search::enumeration::Enumeration;
+use paramcheck_rewriting_search::sizes::searched_sizes;
 use paramcheck_rewriting_strategy::Tuning;
-use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
-use paramcheck_rewriting_strategy::instances::sizes::searched_sizes;
 
 use crate::model::RewritingModel;
 use crate::results::warnings::{are_unreachable, may_be_enabled};

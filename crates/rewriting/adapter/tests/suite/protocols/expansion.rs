@@ -15,7 +15,7 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_rules::rule::Rule;
-use paramcheck_rewriting_strategy::instances::safety::Violation;
+use paramcheck_rewriting_search::safety::Violation;
 use paramcheck_rewriting_strategy::views::system::projected;
 use paramcheck_rewriting_successors::nets::system::trace::{ReachedError, Trace};
 use paramcheck_rewriting_test_support::random::protocol as random;

@@ -8,6 +8,7 @@ use paramcheck_rewriting_smt::{Export, NoExport};
 
 use super::prover::{ClauseProver, SEARCH_WORK};
 use crate::views::Problem;
+use crate::views::smt_properties;
 
 impl Problem<'_> {
     /// Searches for a clause invariant that implies a safety property, and returns its proof obligations in SMT-LIB.
@@ -17,7 +18,7 @@ impl Problem<'_> {
     /// The checker rejects the proof.
     pub fn obligations(&self, id: PropertyId, budget: &Budget) -> Result<Result<String, NoExport>, Bug> {
         let name = &self.subject.properties[id.index()].name;
-        let mut properties = self.subject.smt_properties();
+        let mut properties = smt_properties(self.subject);
 
         if let Ok(view) = self.theory(&[id], budget)
             && let Ok(position) = view.position(id)

@@ -33,9 +33,9 @@ use paramcheck_rewriting_translation::theory::Translation;
 use rustc_hash::FxHashMap;
 
 use crate::InvariantChoice;
-use crate::instances::explorer::Explorer;
-use crate::recheck::accepted;
+use crate::explorer::Explorer;
 use crate::verdict::StatedLemmas;
+use crate::verdict::accepted;
 use crate::views::system::decider::Decider;
 use crate::views::theory::Claim;
 

@@ -4,9 +4,9 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_ranking::explain;
+use paramcheck_rewriting_search::fairness::granted;
 
 use super::prover::{NoRanking, RankingProver};
-use crate::fairness::granted;
 use crate::task::Task;
 use crate::views::Problem;
 

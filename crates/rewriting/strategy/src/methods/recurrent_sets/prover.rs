@@ -8,7 +8,7 @@ use paramcheck_rewriting_automata::tuning::fairness_levels::MAX_EFFORT_BELOW;
 use paramcheck_rewriting_certificate::check::live::{LivenessClaim, check_claim};
 use paramcheck_rewriting_successors::nets::system::search::reachable;
 
-use crate::recheck::accepted;
+use crate::verdict::accepted;
 
 /// The way in which the engine tries a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,9 +7,10 @@ use paramcheck_rewriting_automata::outcome::{MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_rules::error::NamedError;
+use paramcheck_rewriting_search::recheck::recheck;
 
-use crate::instances::explorer::Explorer;
-use crate::recheck::{accepted, recheck};
+use crate::explorer::Explorer;
+use crate::verdict::accepted;
 use crate::verdict::not_proved;
 use crate::views::system::decider::Decider;
 use crate::{Proved, Status, Unresolved};

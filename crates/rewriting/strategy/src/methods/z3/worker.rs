@@ -18,6 +18,7 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use super::program::Z3;
 use crate::task::{Ending, Obstacle, Proof, SmtGap, Task};
 use crate::views::Problem;
+use crate::views::smt_properties;
 use crate::work::{SAMPLES, charge, translating};
 
 /// The properties that are proved together.
@@ -150,7 +151,7 @@ impl<'w, 's> Worker<'w, 's> {
         let certified = certified.map(|(id, _)| subject.properties[id.index()].name.as_str()).collect_vec();
 
         let mut candidates = Vec::new();
-        for property in subject.smt_properties() {
+        for property in smt_properties(subject) {
             let decided =
                 self.tasks.iter().find(|task| task.property.name == property.name && task.decision.is_some());
             if decided.is_none_or(Task::is_proved) {

@@ -9,14 +9,13 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State, signature};
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, Step, UNSET};
+use paramcheck_rewriting_search::bounds::is_doubtful;
+use paramcheck_rewriting_search::safety::{Counterexample, Violation, renumbered, violates};
 use paramcheck_rewriting_successors::nets::system::trace::ReachedError;
 use paramcheck_rewriting_translation::expansion::Expansion;
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use rustc_hash::FxHashSet;
-
-use crate::instances::bounds::is_doubtful;
-use crate::instances::safety::{Counterexample, Violation, renumbered, violates};
 
 /// The maximum number of initial states, and of successors of one state, that are tried.
 const MAX_CHOICES: usize = 16;

@@ -13,7 +13,7 @@ use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, ValueSets};
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
-use paramcheck_rewriting_strategy::instances::stuck::StuckTest;
+use paramcheck_rewriting_search::stuck::StuckTest;
 use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_rewriting_test_support::random::protocol::{Fragment, protocol};
 use paramcheck_rewriting_test_support::{Context, random};
