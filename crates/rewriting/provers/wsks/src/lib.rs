@@ -36,7 +36,6 @@
 pub mod emit;
 pub mod encoding;
 pub mod engine;
-pub mod evaluate;
 pub mod flow;
 pub mod formula;
 pub mod mona;

@@ -29,10 +29,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::formula::{Formula, FormulaId, Store};
 
 mod cost;
+pub mod equations;
 mod graph;
 pub mod rules;
-#[cfg(test)]
-mod tests;
 mod tracks;
 mod write;
 

@@ -17,7 +17,6 @@ use paramcheck_rewriting_unfolding::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
 use paramcheck_rewriting_wsks::encoding::Encoder;
-use paramcheck_rewriting_wsks::evaluate::{Domain, Valuation, evaluate};
 use paramcheck_rewriting_wsks::formula::FormulaId;
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
 use paramcheck_rewriting_wsks::tracks::{NodePath, Places, Witness};
@@ -25,6 +24,7 @@ use paramcheck_test_support::random::Random;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{assert_enough, count, every, is_long, seeds};
 
+use crate::evaluate::{Domain, Valuation, evaluate};
 use crate::flow::Flow;
 
 const STEPS: u64 = 20_000_000;

@@ -5,11 +5,11 @@
 
 #[cfg(all(feature = "mona", feature = "thorough"))]
 mod engines;
-#[cfg(feature = "thorough")]
 mod evaluate;
 #[cfg_attr(not(feature = "thorough"), allow(dead_code, reason = "the tests with MONA use the rest"))]
 mod flow;
 mod formulas;
+mod laws;
 #[cfg(all(feature = "mona", feature = "thorough"))]
 mod mona;
 #[cfg(feature = "thorough")]

@@ -1,13 +1,17 @@
+//! Tests the laws of the simplifier on random formulas, by evaluating both sides.
+
 use std::collections::BTreeSet;
 
+use paramcheck_rewriting_wsks::formula::{
+    Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable,
+};
+use paramcheck_rewriting_wsks::print::mathematics;
+use paramcheck_rewriting_wsks::simplify::equations::{Equations, equations};
+use paramcheck_rewriting_wsks::simplify::rules::Rule;
+use paramcheck_rewriting_wsks::simplify::{Effort, simplify};
 use paramcheck_test_support::random::Random;
 
-use super::graph::{Graph, Knowledge, Node, enter};
-use super::rules::Rule;
-use super::tracks::Numbers;
-use super::{Effort, simplify};
 use crate::evaluate::{Domain, Valuation, evaluate};
-use crate::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable};
 
 const STEPS: u64 = 20_000;
 
@@ -118,25 +122,6 @@ impl Pool {
     }
 }
 
-/// A node of a graph as a formula, its parts being those first known of their classes.
-fn written(graph: &mut Graph, node: &Node, first: &[FormulaId]) -> Option<FormulaId> {
-    let part = |id: &egg::Id| first.get(usize::from(*id)).copied();
-    let formula = match node {
-        Node::True => Formula::True,
-        Node::Leaf(formula) => return Some(*formula),
-        Node::Not(of) => Formula::Not(part(of)?),
-        Node::And(parts) => {
-            let parts: Option<Vec<FormulaId>> = parts.iter().map(part).collect();
-            return Some(graph.analysis.store.and(parts?));
-        }
-        Node::Iff([left, right]) => Formula::Iff([part(left)?, part(right)?]),
-        Node::Exists(Variable::Node(x), of) => Formula::ExistsNode(*x, part(of)?),
-        Node::Exists(Variable::Set(x), of) => Formula::ExistsSet(*x, part(of)?),
-        Node::ExistsOne(x, of) => Formula::ExistsOneNode(*x, part(of)?),
-    };
-    Some(graph.analysis.store.insert(formula))
-}
-
 /// Applies one rule, to all classes of the graphs of random formulas, and compares what was put together
 /// by evaluation: every two nodes that were found equal, whether or not one would be taken out.
 fn check(rule: Rule, seeds: u64, at_least: usize) {
@@ -147,37 +132,18 @@ fn check(rule: Rule, seeds: u64, at_least: usize) {
         let mut store = Store::new();
         let pool = Pool::new(&mut store, true);
         let formula = pool.formula(&mut store, &mut rng, 4);
-        let mut numbers = Numbers::default();
-        let all = pool.nodes.iter().map(|&x| Variable::Node(x));
-        assert!(numbers.extend(all.chain(pool.sets.iter().map(|&x| Variable::Set(x)))));
-        let mut graph = Graph::new(Knowledge { store, numbers, nodes: usize::MAX });
-        enter(&mut graph, formula, |_| false);
-        graph.rebuild();
-        let rewrite = rule.rewrite().unwrap();
-        let matches = rewrite.search(&graph);
-        rewrite.apply(&mut graph, &matches);
-        // By the number of a node when it was made: the formula that it was made as, before any union.
-        let nodes: Vec<Node> = graph.nodes().to_vec();
-        let mut first: Vec<FormulaId> = Vec::new();
-        for node in &nodes {
-            let formula = written(&mut graph, node, &first).unwrap();
-            first.push(formula);
-        }
-        graph.rebuild();
-        for (number, &formula) in first.iter().enumerate() {
-            let class = usize::from(graph.find(egg::Id::from(number)));
-            let other = first[class];
-            if formula == other {
-                continue;
-            }
+        let nodes = pool.nodes.iter().map(|&x| Variable::Node(x));
+        let variables = nodes.chain(pool.sets.iter().map(|&x| Variable::Set(x)));
+        let Equations { store, sides } = equations(rule, store, variables, formula).unwrap();
+        for [formula, other] in sides {
             fired += 1;
             for _ in 0..6 {
                 let domain = Domain::complete(2, 1);
                 let valuation = pool.valuation(&domain, &mut rng);
-                let value = |formula| evaluate(&graph.analysis.store, formula, &domain, &valuation, STEPS);
+                let value = |formula| evaluate(&store, formula, &domain, &valuation, STEPS);
                 let (Ok(one), Ok(two)) = (value(formula), value(other)) else { continue };
                 values[usize::from(one)] += 1;
-                let text = |formula| crate::print::mathematics(&graph.analysis.store, formula, &[]);
+                let text = |formula| mathematics(&store, formula, &[]);
                 assert_eq!(one, two, "{rule:?}, seed {seed}:\n{}\n{}", text(formula), text(other));
             }
         }
@@ -248,7 +214,7 @@ fn simplification_keeps_the_meaning() {
             let valuation = pool.valuation(&domain, &mut rng);
             let value = |formula| evaluate(&store, formula, &domain, &valuation, STEPS);
             let (Ok(before), Ok(after)) = (value(formula), value(new)) else { continue };
-            let text = |formula| crate::print::mathematics(&store, formula, &[]);
+            let text = |formula| mathematics(&store, formula, &[]);
             assert_eq!(before, after, "seed {seed}:\n{}\n{}", text(formula), text(new));
             values[usize::from(before)] += 1;
         }
@@ -345,7 +311,7 @@ fn textbook_simplifications() {
         let formula = store.insert(Formula::Not(formula));
         let expected = store.not(expected);
         let new = simplify(store, formula, &effort).formula;
-        let text = |formula| crate::print::mathematics(store, formula, &[]);
+        let text = |formula| mathematics(store, formula, &[]);
         assert_eq!(new, expected, "{} became {}", text(formula), text(new));
     };
     // ∃x. x ∈ A ∧ y ∈ B
