@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_expected::Outcome;
 use paramcheck_interface::{Failure, Verdict};
-use paramcheck_rewriting_test_support::Context;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_test_support::random::{mixed, protocol as random, structure};
+use paramcheck_rewriting_test_support::{Context, NetModel};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
@@ -36,8 +36,11 @@ fn counterexamples_of_random_protocols_replay_from_json() {
     assert_enough!(steps >= 50 && faults >= 5, "{steps} steps, {faults} faults");
 }
 
-/// A variable turns a system into a protocol. This tests the layout of an instance, which the engine and the
-/// interpreter share.
+/// An action that never fires. Its guard reads a variable that a step assigns, so the model has no trivial expansion.
+const PADDING: &str = "var padding: bool = false; action pad() when padding { padding := false; }";
+
+/// The system is searched as nets, and the padded one as a protocol. This tests the layout of an instance, which the engine
+/// and the interpreter share.
 #[test]
 fn a_protocol_without_variables_has_the_results_of_its_system() {
     let structural = seeds(40, 40).map(|seed| (seed, structure::system(seed).0));
@@ -55,10 +58,9 @@ fn a_protocol_without_variables_has_the_results_of_its_system() {
             Some(named.filter(|(name, _)| name != "fault").collect::<BTreeSet<_>>())
         };
         let expected = outcomes(&text);
-        assert_eq!(
-            outcomes(&format!("var padding: bool = false; def is_padded = padding;\n{text}")),
-            expected
-        );
+        let padded = format!("{PADDING}\n{text}");
+        assert!(NetModel::load(&text).is_some() && NetModel::load(&padded).is_none());
+        assert_eq!(outcomes(&padded), expected);
         verdicts.extend(expected.into_iter().flatten().map(|(_, (verdict, _))| verdict));
     }
     let counts = verdicts.into_iter().counts();
