@@ -12,9 +12,10 @@
 //! | the steps of one instance | a [`system`] is ground or interned |
 //! | bounded and random runs | [`interpreted`] for a selected instance; [`random`] also draws instances, and shrinks counterexamples |
 //! | one instance, on other engines | [`ground`], [`foreign`] |
-//! | the meaning of a counterexample | [`bounds`], [`cycle`], [`numbers`], [`stuck`]; [`recheck`] replays a firing sequence |
+//! | the meaning of a counterexample | [`bounds`], [`cycle`], [`numbers`], [`stuck`] with its [`continuations`]; [`recheck`] replays a firing sequence |
 
 pub mod bounds;
+pub mod continuations;
 pub mod cycle;
 pub mod encoded;
 pub mod enumeration;

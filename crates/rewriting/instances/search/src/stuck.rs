@@ -17,6 +17,7 @@ use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use rustc_hash::FxHashSet;
 
+use super::continuations::{Order, Successors, Traversal, Unobserved, Visit};
 use super::safety::Counterexample;
 use super::temporal::{Lasso, Refutation, undecided};
 
@@ -263,10 +264,9 @@ fn explore(
     targets: &[&Target],
     mut effort: Effort,
 ) -> Result<Vec<Fate>, Stop> {
-    let instance = interpreter.instance;
     let Target { condition, change, continuation } = targets[0];
     let watched = change.as_ref().map_or(&[][..], |change| &change.variables);
-    let unobserved = &instance.protocol.unobserved_besides(condition, watched);
+    let unobserved = Unobserved::Frozen(interpreter.instance.protocol.unobserved_besides(condition, watched));
 
     let mut fates = vec![Fate::Reachable; targets.len()];
     let mut pending = (0..targets.len()).collect_vec();
@@ -274,9 +274,8 @@ fn explore(
     let mut has_fault = false;
     let mut generated = 0;
 
-    let mut seen = FxHashSet::from_iter([interpreter.observation(start, unobserved)]);
-    let mut stack = vec![start.clone()];
-    while let Some(state) = stack.pop() {
+    let mut traversal = Traversal::new(interpreter, start, *continuation, unobserved, Order::DepthFirst);
+    while let Some(Visit { state, .. }) = traversal.next_state() {
         if effort == Effort::Brief && generated > MAX_OPTIONAL_VALUES {
             is_exact = false;
             break;
@@ -295,11 +294,9 @@ fn explore(
             effort = Effort::Brief;
         }
 
-        // Spreading the values out again leaves room for new ones between them.
-        let state = interpreter.spread(&state);
-        let steps = continuation.steps(interpreter, &state)?;
-        generated += steps.len() * state.len();
-        pending.retain(|position| !targets[*position].is_changed(&state, &steps));
+        let Successors { source, steps } = traversal.successors(&state)?;
+        generated += steps.len() * source.len();
+        pending.retain(|position| !targets[*position].is_changed(&source, &steps));
         if pending.is_empty() {
             break;
         }
@@ -309,10 +306,9 @@ fn explore(
         }
 
         for target in steps.into_iter().flat_map(|step| step.target) {
-            if seen.insert(interpreter.observation(&target, unobserved)) {
+            if traversal.reach(target, &source).is_new {
                 // A step may be cheap to evaluate in a huge state. This charge makes the work limit the memory too.
-                interpreter.spend(target.len())?;
-                stack.push(instance.with_values_of(target, unobserved, &state));
+                interpreter.spend(source.len())?;
             }
         }
     }

@@ -9,13 +9,12 @@ use paramcheck_base::limits::Stop;
 use paramcheck_interface::Truth;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::local_deadlock::LocalDeadlock;
-use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
+use paramcheck_rewriting_search::continuations::{Order, Successors, Traversal, Unobserved, Visit};
 use paramcheck_rewriting_search::stuck::StuckTest;
 use paramcheck_rewriting_search::temporal::Refutation;
 use paramcheck_text::counts::plural;
-use rustc_hash::FxHashMap;
 
 use super::unfair::{failing_continuation, part};
 
@@ -52,9 +51,7 @@ pub(crate) fn continue_run(
 struct Future<'a> {
     interpreter: &'a Interpreter<'a>,
     continuation: Continuation,
-    /// The variables that do not distinguish states.
-    unobserved: Vec<VariableId>,
-    states: Vec<State>,
+    traversal: Traversal<'a>,
     /// The positions of the predecessors of each state. The first is on a shortest path.
     predecessors: Vec<Vec<usize>>,
     /// For each component, the positions of the states in which it changes or may stop, or in which that is unknown.
@@ -77,48 +74,47 @@ impl<'a> Future<'a> {
             targets.push(target);
         }
 
-        let unobserved = instance.protocol.unobserved(local.types.iter().map(|watched| &watched.may_stop));
-        let mut positions = FxHashMap::from_iter([(interpreter.observation(start, &unobserved), 0)]);
-        let mut states = vec![start.clone()];
+        let conditions = local.types.iter().map(|watched| &watched.may_stop);
+        let unobserved = Unobserved::Frozen(instance.protocol.unobserved(conditions));
+        let mut traversal = Traversal::new(interpreter, start, continuation, unobserved, Order::BreadthFirst);
         let mut predecessors = vec![Vec::new()];
         let mut unstuck = vec![Vec::new(); targets.len()];
 
         let mut transitions = 0;
-        let mut position = 0;
-        while position < states.len() && transitions < MAX_TRANSITIONS {
-            let state = interpreter.spread(&states[position]);
-            let steps = continuation.steps(interpreter, &state)?;
+        let mut visited = 0;
+        while transitions < MAX_TRANSITIONS
+            && let Some(Visit { position, state }) = traversal.next_state()
+        {
+            let Successors { source, steps } = traversal.successors(&state)?;
             transitions += steps.len();
+            visited += 1;
 
-            let is_open = interpreter.is_open(&state)?;
+            let is_open = interpreter.is_open(&source)?;
             for (target, unstuck) in targets.iter().zip_eq(&mut unstuck) {
-                let may_stop = interpreter.holds(&target.condition, &state)? != Ok(false);
-                if is_open || may_stop || target.is_changed(&state, &steps) {
+                let may_stop = interpreter.holds(&target.condition, &source)? != Ok(false);
+                if is_open || may_stop || target.is_changed(&source, &steps) {
                     unstuck.push(position);
                 }
             }
 
             for successor in steps.into_iter().flat_map(|step| step.target) {
-                let observation = interpreter.observation(&successor, &unobserved);
-                let next = *positions.entry(observation).or_insert(states.len());
-                if next == states.len() {
-                    states.push(instance.with_values_of(successor, &unobserved, &state));
+                let arrival = traversal.reach(successor, &source);
+                if arrival.is_new {
                     predecessors.push(Vec::new());
                 }
-                predecessors[next].push(position);
+                predecessors[arrival.position].push(position);
             }
-            position += 1;
         }
 
         for unstuck in &mut unstuck {
-            unstuck.extend(position..states.len());
+            unstuck.extend(visited..predecessors.len());
         }
-        Ok(Future { interpreter, continuation, unobserved, states, predecessors, unstuck })
+        Ok(Future { interpreter, continuation, traversal, predecessors, unstuck })
     }
 
     /// Returns the position of the first state in which the fewest components are not stuck.
     fn most_stuck(&self) -> usize {
-        let mut counts = vec![0; self.states.len()];
+        let mut counts = vec![0; self.predecessors.len()];
         for unstuck in &self.unstuck {
             for position in reachable(unstuck.iter().copied(), |at| self.predecessors[at].iter().copied()) {
                 counts[position] += 1;
@@ -136,13 +132,12 @@ impl<'a> Future<'a> {
             position = self.predecessors[position][0];
         }
 
-        let observation = |state: &State| self.interpreter.observation(state, &self.unobserved);
         let mut state = start.clone();
         let mut taken = Vec::new();
         for position in path.into_iter().rev() {
-            let wanted = observation(&self.states[position]);
-            let is_wanted =
-                |step: &Step| step.target.as_ref().is_ok_and(|target| observation(target) == wanted);
+            let is_wanted = |step: &Step| {
+                step.target.as_ref().is_ok_and(|target| self.traversal.position(target) == Some(position))
+            };
             let steps = self.continuation.steps(self.interpreter, &state).ok()?;
             let step = steps.into_iter().find(is_wanted)?;
             state = step.target.clone().ok()?;

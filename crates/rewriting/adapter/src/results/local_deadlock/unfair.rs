@@ -2,7 +2,7 @@
 //!
 //! A violation names the steps that would have ended the wait. A proof names those that still count as a way out.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
@@ -14,9 +14,9 @@ use paramcheck_rewriting_protocol::local_deadlock::{LocalDeadlock, Watched, init
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, PortTransition, Protocol, Statement};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
 use paramcheck_rewriting_protocol::temporal::{Continuation, Demand, Target};
+use paramcheck_rewriting_search::continuations::{Order, Successors, Traversal, Unobserved, Visit};
 use paramcheck_rewriting_search::stuck::StuckTest;
 use paramcheck_rewriting_unfolding::net::ComponentId;
-use rustc_hash::FxHashSet;
 
 use crate::model::words::{alternatives, listed};
 use crate::semantics::unfair::{PortUse, unfair_ports};
@@ -124,28 +124,32 @@ fn shortest_way(
     start: &State,
     target: &Target,
 ) -> Result<Option<Vec<Origin>>, Stop> {
-    let unobserved = &interpreter.instance.protocol.statistics();
-    let mut seen = FxHashSet::from_iter([interpreter.observation(start, unobserved)]);
-    let mut queue = VecDeque::from([(start.clone(), Vec::new())]);
+    let unobserved = Unobserved::Updated(interpreter.instance.protocol.statistics());
+    let mut traversal =
+        Traversal::new(interpreter, start, Continuation::Any, unobserved, Order::BreadthFirst);
+
+    // The path to each state, by its position.
+    let mut paths = vec![Vec::new()];
     let mut generated = 0;
     while generated < MAX_VALUES
-        && let Some((state, path)) = queue.pop_front()
+        && let Some(Visit { position, state }) = traversal.next_state()
     {
+        let path = std::mem::take(&mut paths[position]);
         if interpreter.holds(&target.condition, &state)? == Ok(true) {
             return Ok(Some(path));
         }
 
-        let state = interpreter.spread(&state);
-        for step in Continuation::Any.steps(interpreter, &state)? {
-            generated += state.len();
+        let Successors { source, steps } = traversal.successors(&state)?;
+        for step in steps {
+            generated += source.len();
             let path = [&path[..], &[step.origin]].concat();
-            if target.is_changed(&state, std::slice::from_ref(&step)) {
+            if target.is_changed(&source, std::slice::from_ref(&step)) {
                 return Ok(Some(path));
             }
             if let Ok(next) = step.target
-                && seen.insert(interpreter.observation(&next, unobserved))
+                && traversal.reach(next, &source).is_new
             {
-                queue.push_back((next, path));
+                paths.push(path);
             }
         }
     }
