@@ -348,12 +348,18 @@ pub struct Unknown {
     pub reason: Reason,
     /// The reason and any partial result, as a phrase: `no counterexample with up to 5 Cache`.
     pub text: String,
+    /// The position of [`MAX_STATES`] in `text`, if it is there. To keep it valid, only [`Unknown::quoted`] may add a prefix.
+    #[serde(skip)]
+    max_states_at: Option<usize>,
 }
+
+/// The reference to the option that raises a limit on states.
+const MAX_STATES: &str = "(--max-states)";
 
 impl Unknown {
     /// Creates an unknown result with this reason and description.
     pub fn new(reason: Reason, text: impl Into<String>) -> Self {
-        Unknown { reason, text: text.into() }
+        Unknown { reason, text: text.into(), max_states_at: None }
     }
 
     /// Creates the result for a property that is not proved because a runtime error is reachable.
@@ -364,12 +370,40 @@ impl Unknown {
     /// Creates the result for a property that holds, if the `search` for runtime errors has ended without a verdict.
     pub fn unless_faulty(search: &Unknown) -> Self {
         let claim = "holds unless the model has a runtime error, which could not be ruled out";
-        Unknown::new(search.reason, format!("{claim}: {}", search.text))
+        search.quoted(&format!("{claim}: "), "")
     }
 
     /// Creates the result of a search that stopped at its limit of `limit` states.
     pub fn state_limit(limit: usize) -> Self {
-        Unknown::new(Reason::StateLimit, format!("the limit of {limit} states was reached (--max-states)"))
+        Unknown::beyond_max_states(&format!("the limit of {limit} states was reached"))
+    }
+
+    /// Creates the result of a search that `--max-states` has stopped. Its text is `cause`, followed by that option.
+    pub fn beyond_max_states(cause: &str) -> Self {
+        let text = format!("{cause} {MAX_STATES}");
+        Unknown { reason: Reason::StateLimit, text, max_states_at: Some(cause.len() + 1) }
+    }
+
+    /// Returns a result with the same reason, whose text has this one between `before` and `after`.
+    #[must_use]
+    pub fn quoted(&self, before: &str, after: &str) -> Self {
+        Unknown {
+            reason: self.reason,
+            text: format!("{before}{}{after}", self.text),
+            max_states_at: self.max_states_at.map(|position| before.len() + position),
+        }
+    }
+
+    /// Whether the text refers the user to `--max-states`.
+    pub fn cites_max_states(&self) -> bool {
+        self.max_states_at.is_some()
+    }
+
+    /// Replaces the reference to `--max-states`, if there is one. That is for a limit that the option has not set.
+    pub fn replace_max_states(&mut self, phrase: &str) {
+        if let Some(position) = self.max_states_at.take() {
+            self.text.replace_range(position..position + MAX_STATES.len(), phrase);
+        }
     }
 }
 

@@ -28,7 +28,7 @@ pub fn meter(max_states: Option<usize>, work: Option<u64>, budget: &Budget) -> M
 
 /// The result of a computation that has failed. It names the largest graph.
 pub fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
-    let Unknown { reason, text } = match error {
+    let limit = match error {
         Error::Stopped(Stop::Work) => {
             Unknown::new(Reason::WorkLimit, "the work limit was reached, which grows with --max-states")
         }
@@ -45,10 +45,7 @@ pub fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
         Error::Rejected(what) => return Err(Bug::new(format!("{what} was rejected"))),
     };
     let Size { states, transitions } = meter.largest;
-    Ok(Unknown::new(
-        reason,
-        format!("{text}; the largest graph had {states} states and {transitions} transitions"),
-    ))
+    Ok(limit.quoted("", &format!("; the largest graph had {states} states and {transitions} transitions")))
 }
 
 /// Composes the agents of a structure one by one, and minimizes each result as far as `relation` allows.

@@ -154,7 +154,7 @@ impl Task {
                     if work.is_some()
                         && let Some(unknown) = run.unknown.as_mut()
                     {
-                        unknown.text = unknown.text.replace("(--max-states)", "in its last turn");
+                        unknown.replace_max_states("in its last turn");
                     }
                     self.attempts.push(run);
                 }
@@ -413,5 +413,13 @@ mod tests {
             let text = &task.attempts[0].unknown.as_ref().unwrap().text;
             assert_eq!(text.contains("--max-states"), turn.work.is_none(), "{text}");
         }
+    }
+
+    #[test]
+    fn the_option_is_replaced_within_a_longer_text() {
+        let mut unknown = Unknown::state_limit(7).quoted("`fault` is unknown (", ")");
+        unknown.replace_max_states("in its last turn");
+        assert_eq!(unknown.text, "`fault` is unknown (the limit of 7 states was reached in its last turn)");
+        assert!(!unknown.cites_max_states());
     }
 }

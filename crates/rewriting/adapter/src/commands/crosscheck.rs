@@ -106,7 +106,7 @@ pub(crate) fn crosscheck(
 
     // Each search gets only the states that are left, but the user has limited their total.
     let incomplete = stop.or(table.incomplete).map(|limit| match limit.reason {
-        Reason::StateLimit if limit.text.contains("--max-states") => Unknown::state_limit(max_states),
+        Reason::StateLimit if limit.cites_max_states() => Unknown::state_limit(max_states),
         _ => limit,
     });
     let unfired = if table.states_left < max_states { table.unfired } else { None };

@@ -208,7 +208,7 @@ fn up_to_fault(model: &RewritingModel, proved: CheckResult, fault: &CheckResult)
             "fix the runtime error first; to see its trace:",
         ),
         Status::Unknown { unknown } => (
-            Unknown::new(unknown.reason, format!("{UP_TO_FAULT}, but `fault` is unknown ({})", unknown.text)),
+            unknown.quoted(&format!("{UP_TO_FAULT}, but `fault` is unknown ("), ")"),
             "prove that there is no runtime error:",
         ),
         Status::Proved { .. } => unreachable!("the premise fails"),
@@ -423,8 +423,8 @@ impl Call<'_> {
             return Ok(result);
         };
 
-        let text = format!("no counterexample within the default bounds, but {}", excess.text);
-        let mut result = withdrawn(result, Unknown::new(excess.reason, text));
+        let unknown = excess.quoted("no counterexample within the default bounds, but ", "");
+        let mut result = withdrawn(result, unknown);
         let mut command = vec!["check".to_owned()];
         command.extend(self.property_options());
         command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));

@@ -53,8 +53,7 @@ pub(crate) fn hidden_step(checker: &Concluder<'_>, budget: &Budget) -> Result<Op
     let engine = model.engine(&checker.name, &checker.options)?;
     let result = engine.decide_premise(id, &detached)?;
     if let Some(unknown) = result.unknown() {
-        let text = format!("it is unknown whether runs exceed them ({})", unknown.text);
-        return Ok(Some(Unknown::new(unknown.reason, text)));
+        return Ok(Some(unknown.quoted("it is unknown whether runs exceed them (", ")")));
     }
     Ok((!result.has_proof()).then(|| Unknown::new(Reason::Bounded, "runs may exceed them")))
 }

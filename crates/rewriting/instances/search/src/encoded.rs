@@ -392,7 +392,7 @@ impl<'a> Subject<'a> {
 
 /// Returns the limit that has left an instance without a transition system, or else the runtime error of `init`.
 fn limit_of(reason: NoSystem, instance: &Instance<'_>, limits: &Limits<'_>) -> Result<Unknown, Invalid> {
-    if let Some(limit) = no_system(reason, limits.max_states) {
+    if let Some(limit) = no_system(reason) {
         return Ok(limit);
     }
 

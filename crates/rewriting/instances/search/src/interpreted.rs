@@ -58,7 +58,7 @@ impl<'a> InterpretedSpace<'a> {
 
     fn system(&self, limits: &Limits<'_>) -> Result<Interpreted, Unknown> {
         let system = Interpreted::new(self.instance, limits.max_states, limits.budget);
-        system.map_err(|reason| no_system(reason, limits.max_states).unwrap_or_else(initial_fault))
+        system.map_err(|reason| no_system(reason).unwrap_or_else(initial_fault))
     }
 }
 

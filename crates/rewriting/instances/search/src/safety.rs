@@ -122,13 +122,10 @@ pub fn not_built(reason: NotBuilt) -> Unknown {
 
 /// Converts the reason why an instance has no transition system to a result. Returns `None` if an `init` condition
 /// has a fault, which is an error of the model.
-pub fn no_system(reason: NoSystem, max_states: usize) -> Option<Unknown> {
+pub fn no_system(reason: NoSystem) -> Option<Unknown> {
     match reason {
         NoSystem::NotBuilt(reason) => Some(not_built(reason)),
-        NoSystem::StateLimit => Some(Unknown {
-            text: "the instance has too many initial states (--max-states)".to_owned(),
-            ..Unknown::state_limit(max_states)
-        }),
+        NoSystem::StateLimit => Some(Unknown::beyond_max_states("the instance has too many initial states")),
         NoSystem::InitialFault => None,
     }
 }

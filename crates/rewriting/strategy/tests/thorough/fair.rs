@@ -30,7 +30,7 @@ fn search(
     with_instance(system, net, fairness, |instance| {
         let system = match ProtocolSystem::new(instance, limits.max_states, limits.budget) {
             Ok(system) => system,
-            Err(reason) => return Status::Unknown(no_system(reason, limits.max_states).expect("a limit")),
+            Err(reason) => return Status::Unknown(no_system(reason).expect("a limit")),
         };
         let assumption = instance.protocol.fairness.clone();
         check(instance, &system, &instance.obligations(live), &assumption, limits)

@@ -80,8 +80,7 @@ impl<'a> ClockSearch<'a> {
         let mut system = match Interpreted::new(&instance, limits.max_states, limits.budget) {
             Ok(system) => system,
             Err(reason) => {
-                return no_system(reason, limits.max_states)
-                    .map_or(Err(Invalid::InitialFault(None)), unknown);
+                return no_system(reason).map_or(Err(Invalid::InitialFault(None)), unknown);
             }
         };
         system.abstraction = self.abstraction.clone();
