@@ -309,6 +309,46 @@ fn the_model_of_a_protocol_is_the_lowest_layer_of_its_crate() {
     }
 }
 
+/// Asserts that the code of one part of the adapter has none of `words`.
+fn assert_adapter_lacks(part: &str, words: &[&str]) {
+    let mut files = files();
+    files.retain(|(name, _)| name.starts_with(&format!("crates/rewriting/adapter/src/{part}")));
+    assert!(files.len() >= 10, "{part}");
+
+    for (name, text) in files {
+        for line in text.lines().filter(|line| !line.trim_start().starts_with("//")) {
+            for word in line.split(|letter: char| !letter.is_alphanumeric() && letter != '_') {
+                assert!(!words.contains(&word), "{name} must not use `{word}`: {line}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_report_of_the_adapter_cannot_search() {
+    assert_adapter_lacks(
+        "report",
+        &["Budget", "Interpreter", "Problem", "Reference", "Methods", "are_unreachable"],
+    );
+}
+
+#[test]
+fn the_report_of_the_adapter_concludes_nothing() {
+    assert_adapter_lacks("report", &["conclude", "Judge", "Provisional", "Support"]);
+}
+
+#[test]
+fn an_analysis_of_the_adapter_returns_only_data() {
+    let results = ["CheckResult", "Decided", "Provisional", "Status", "Verdict", "Concluded", "verdict"];
+    assert_adapter_lacks("analysis", &results);
+    assert_adapter_lacks("analysis", &["report", "Advice", "Detail", "Diagnostic"]);
+}
+
+#[test]
+fn the_verdict_of_the_adapter_uses_neither_analyses_nor_the_report() {
+    assert_adapter_lacks("verdict", &["analysis", "report"]);
+}
+
 /// Only the root, and the crates of a language itself, depend on a language or on the root.
 #[test]
 fn building_or_testing_one_language_compiles_no_other() {

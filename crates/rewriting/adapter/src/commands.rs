@@ -1,6 +1,8 @@
 //! The traits through which every command reaches a model. Each function only dispatches.
 
+pub(crate) mod certificate;
 mod crosscheck;
+pub(crate) mod explain;
 mod explore;
 mod list;
 
@@ -17,6 +19,7 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::statistics::Statistics;
 use paramcheck_text::source::SourceFile;
 
+use crate::checker::Concluder;
 use crate::engines::all_sizes::AllSizes;
 use crate::engines::bounded::Bounded;
 use crate::engines::fixed_sizes::FixedSizes;
@@ -25,9 +28,10 @@ use crate::engines::{DIRECT, MONA, Z3, tuning};
 use crate::model::RewritingModel;
 use crate::model::instance::{self, Selected, parse_marking};
 use crate::model::title::title;
-use crate::results::conclusion::{Concluder, Engine};
-use crate::results::{advice, certificate, default_bounds, explain, vacuity};
+use crate::report::advice;
 use crate::semantics::Reference;
+use crate::verdict::engine::Engine;
+use crate::verdict::{default_bounds, vacuity};
 use crate::{exports, pictures};
 
 impl Model for RewritingModel {

@@ -1,8 +1,10 @@
-//! The engines that a user can select, and their settings. Each calls the crate `strategy`, and passes what it finds to
-//! [`results`](crate::results).
+//! The engines that a user can select, and their settings. Each calls the crate `strategy` or `search`, has its
+//! findings examined by [`analysis`](crate::analysis) and worded by [`report`](crate::report), and sends them as
+//! [events](crate::verdict::engine). A proof in them is still provisional.
 
 pub(crate) mod all_sizes;
 pub(crate) mod bounded;
+pub(crate) mod counterexample;
 pub(crate) mod fixed_sizes;
 pub(crate) mod foreign;
 

@@ -3,28 +3,39 @@
 //! The crate `strategy` decides the properties and checks their evidence. This one implements the traits of
 //! `paramcheck-interface` on top of it.
 //!
+//! A result passes through three parts. The *verdict* is trusted. An *analysis* may search, but returns only data. The
+//! *report* words that data, and cannot search. `tests/suite/tidy.rs` enforces these walls.
+//!
 //! | module, from the top | purpose |
 //! | --- | --- |
 //! | `language` | loads a text |
 //! | `commands` | dispatches each command to the modules below |
-//! | `engines` | runs `strategy` on the selected properties |
+//! | `checker` | runs an engine, and concludes each of its results once |
+//! | `engines` | runs `strategy` or `search` on the selected properties, and attaches the `evidence` |
 //! | `exports` | writes the formats of other tools |
-//! | `results` | words the verdicts, and attaches their `evidence` |
+//! | `report` | words results as text and JSON |
+//! | `analysis` | searches for the facts that explain a result |
+//! | `verdict` | establishes the premises of a proof, and replays counterexamples |
+//! | `further` | runs the checks that `verdict` and `analysis` need besides the user's |
 //! | `semantics` | replays and simulates traces |
 //! | `pictures` | draws architectures, rewriting trees and invariants |
 //! | `editor` | indexes and completes names |
 //! | `model` | the loaded model, its properties and its instances |
 
+mod analysis;
+mod checker;
 mod commands;
 mod editor;
 mod engines;
 mod evidence;
 mod exports;
+mod further;
 mod language;
 mod model;
 mod pictures;
-mod results;
+mod report;
 mod semantics;
+mod verdict;
 
 pub use engines::mona_worker;
 pub use language::{Cubicle, Generated, Rewriting};

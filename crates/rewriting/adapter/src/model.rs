@@ -4,6 +4,7 @@
 //! [`TrivialExpansion`], whose invariants and Petri nets are in the user's names.
 
 pub(crate) mod imported;
+pub(crate) mod initial;
 pub(crate) mod instance;
 mod parameters;
 mod properties;
@@ -66,6 +67,8 @@ pub(crate) struct RewritingModel {
     pub(crate) selected: Option<Selected>,
     /// Whether the selected instances have a bound that the user has not chosen.
     pub(crate) has_default_bound: bool,
+    /// Whether the selected instances are all that the rules can create, and a proof is to be reported for all sizes.
+    pub(crate) stands_for_all_sizes: bool,
     /// The names of the properties whose violation may need a quantified value beyond the bounds.
     pub(crate) with_free_witness: Vec<String>,
     /// See [`Subject::ideal_errors`].
@@ -124,6 +127,7 @@ impl RewritingModel {
             goals: Vec::new(),
             selected: None,
             has_default_bound: false,
+            stands_for_all_sizes: false,
             with_free_witness: Vec::new(),
             ideal_errors: BTreeMap::new(),
             scope: OnceLock::new(),

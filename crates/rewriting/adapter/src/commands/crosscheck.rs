@@ -3,6 +3,7 @@
 
 mod emulation;
 mod firing;
+mod smt;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
@@ -27,10 +28,9 @@ use paramcheck_text::counts::plural;
 
 use self::firing::Unfired;
 use crate::engines::MONA;
+use crate::engines::counterexample::{self, Refuted};
 use crate::model::instance::Selected;
 use crate::model::{RewritingModel, sizes};
-use crate::results::temporal::Refuted;
-use crate::results::{counterexample, smt};
 use crate::semantics::validation::{validate, validate_lowering};
 
 /// The default limit on the total number of states of all instances.

@@ -8,7 +8,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_checker::verdict::programs::bounded;
 use paramcheck_checker::verdict::simulation::simulate;
 use paramcheck_checker::{Declined, Finding, Limits, Space, commands, needs_all_runs};
-use paramcheck_interface::{Bug, Decided, Failure, Options, PropertyId, Reason};
+use paramcheck_interface::{Decided, Failure, Options, PropertyId, Reason};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_search::encoded::{Violated, search_limits};
@@ -23,10 +23,11 @@ use paramcheck_rewriting_search::subject::obligations;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_unfolding::net::Net;
 
+use super::counterexample;
 use crate::model::RewritingModel;
 use crate::model::instance::Selected;
-use crate::results::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
-use crate::results::counterexample;
+use crate::verdict::conclusion::{Coverage, Provisional, Support};
+use crate::verdict::engine::{Engine, Event, Events, Purpose};
 
 /// Bounded search or simulation of the selected instances of a model.
 pub(crate) struct Bounded<'a> {
@@ -54,8 +55,8 @@ impl Engine for Bounded<'_> {
         properties: &[PropertyId],
         _: Purpose,
         budget: &Budget,
-        _: &mut dyn FnMut(Early),
-    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
+        send: Events<'_>,
+    ) -> Result<(), Failure> {
         let Bounded { model, selected, .. } = *self;
         let mut progress = Vec::new();
         for &id in properties {
@@ -104,11 +105,14 @@ impl Engine for Bounded<'_> {
         for Progress { id, finding, .. } in progress {
             let finding =
                 finding.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
-            results.push(
-                self.result(id, finding, budget).map(|result| Provisional::new(result, support.clone())),
-            );
+            let result =
+                self.result(id, finding, budget).map(|result| Provisional::new(result, support.clone()));
+            results.push(Event::Result(id, result));
         }
-        Ok(results)
+
+        // A conclusion may take the remaining time, so all counterexamples are replayed first.
+        results.into_iter().for_each(send);
+        Ok(())
     }
 }
 

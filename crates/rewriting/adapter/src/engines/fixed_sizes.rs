@@ -14,10 +14,14 @@ use paramcheck_rewriting_successors::nets::system::search::Reduction;
 use paramcheck_rewriting_successors::system::symmetry::preserved_relations;
 use paramcheck_text::diagnostic::Diagnostic;
 
+use super::counterexample;
+use crate::analysis::idle;
 use crate::model::RewritingModel;
+use crate::model::initial::vacuous_instance;
 use crate::model::instance::Selected;
-use crate::results::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
-use crate::results::{counterexample, proofs, unknown, warnings};
+use crate::report::{proofs, unknown, warnings};
+use crate::verdict::conclusion::{Coverage, Provisional, Support};
+use crate::verdict::engine::{Engine, Event, Events, Purpose};
 
 /// Explicit search of the selected instances of a model.
 pub(crate) struct FixedSizes<'a> {
@@ -32,18 +36,27 @@ impl Engine for FixedSizes<'_> {
         properties: &[PropertyId],
         _: Purpose,
         budget: &Budget,
-        _: &mut dyn FnMut(Early),
-    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
+        send: Events<'_>,
+    ) -> Result<(), Failure> {
         let subject = self.model.subject();
         let mut conditions = properties.iter().flat_map(|id| subject.goals[id.index()].conditions());
         let reads_history =
             conditions.any(|condition| condition.mentions(|id| subject.protocol.is_history(id)));
-        if subject.protocol.histories.is_empty() || reads_history {
-            return self.search(subject, properties, budget);
-        }
+        let results = if subject.protocol.histories.is_empty() || reads_history {
+            self.search(subject, properties, budget)?
+        } else {
+            // The history variables only multiply the states.
+            self.search(
+                Subject { protocol: &subject.protocol.without_history(), ..subject },
+                properties,
+                budget,
+            )?
+        };
 
-        // The history variables only multiply the states.
-        self.search(Subject { protocol: &subject.protocol.without_history(), ..subject }, properties, budget)
+        for (&id, result) in properties.iter().zip_eq(results) {
+            send(Event::Result(id, result));
+        }
+        Ok(())
     }
 }
 
@@ -76,8 +89,8 @@ impl FixedSizes<'_> {
         // Only a search of all states shows that an action never fires.
         let is_complete = queries.iter().any(|query| query.is_open() && !query.tally.is_incomplete);
         let is_local = options.cluster.is_none();
-        let idle = if is_complete && is_local {
-            warnings::idle_actions(model, &seen.enabled, budget)
+        let never_fired = if is_complete && is_local {
+            warnings::idle_actions(model, &idle::actions(model, &seen.enabled, budget))
         } else {
             Vec::new()
         };
@@ -89,7 +102,7 @@ impl FixedSizes<'_> {
             if lacks_history && query.result.is_some() {
                 results.extend(self.search(model.subject(), &[*id], budget)?);
             } else {
-                results.push(self.finish(query, &totals, &seen.starts, &idle, budget));
+                results.push(self.finish(query, &totals, &seen.starts, &never_fired, budget));
             }
         }
         Ok(results)
@@ -130,7 +143,7 @@ impl FixedSizes<'_> {
         };
 
         if result.verdict() == paramcheck_interface::Verdict::Proved || !totals.has_initial_state {
-            result.warnings.extend(warnings::vacuous_instance(model, starts));
+            result.warnings.extend(vacuous_instance(model, starts));
         }
         result.warnings.extend_from_slice(warnings);
         result.remarks.extend(self.unused_symmetry(goal));

@@ -1,12 +1,12 @@
 //! Other verifiers as engines for instances. They decide one instance at a time.
 
 use num_bigint::BigUint;
-use paramcheck_base::limits::{Budget, Progress};
+use paramcheck_base::limits::Budget;
 use paramcheck_checker::concrete::{relevant_scope, to_result};
 use paramcheck_checker::verdict::programs::{bounded, run};
 use paramcheck_checker::verifiers::Verifier;
 use paramcheck_checker::{Declined, Finding, Integers, Proof, Request, commands};
-use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId};
+use paramcheck_interface::{Bug, CheckResult, CheckedBy, Decided, Failure, Options, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_search::encoded::{Violated, Wanted, search_limits};
 use paramcheck_rewriting_search::ground::Ground;
@@ -17,9 +17,12 @@ use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_unfolding::net::Net;
 
 use super::bounded::tasks;
+use super::counterexample;
+use crate::further::unrecorded;
 use crate::model::RewritingModel;
-use crate::results::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support, Timing};
-use crate::results::{counterexample, warnings};
+use crate::model::initial::vacuous_instance;
+use crate::verdict::conclusion::{Coverage, Provisional, Support};
+use crate::verdict::engine::{Engine, Event, Events, Purpose};
 
 /// An engine for programs, applied to a model.
 pub(crate) struct Foreign<'a> {
@@ -34,20 +37,18 @@ impl Engine for Foreign<'_> {
         properties: &[PropertyId],
         _: Purpose,
         budget: &Budget,
-        report: &mut dyn FnMut(Early),
-    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
-        let mut results = Vec::new();
+        send: Events<'_>,
+    ) -> Result<(), Failure> {
         for &id in properties {
             let mut starts = Starts::default();
-            let decided = self.run_verifier(id, &mut starts, budget)?;
-            let result = decided
-                .map(|result| Provisional::new(result, Support::new(self.model, &starts, Coverage::All)));
-            if let Ok(provisional) = result.clone() {
-                report(Early { id, provisional, timing: Timing::Later });
-            }
-            results.push(result);
+            let result = self.run_verifier(id, &mut starts, budget)?.map(|result| {
+                let mut support = Support::new(self.model, &starts, Coverage::All);
+                support.has_method_with_by = is_by_verifier(&result);
+                Provisional::new(result, support)
+            });
+            send(Event::Result(id, result));
         }
-        Ok(results)
+        Ok(())
     }
 }
 
@@ -64,8 +65,7 @@ impl Foreign<'_> {
                 model.state_fairness(temporal, &mut scope);
             }
             // A proof is not a verdict yet, so it must not be recorded.
-            let detached = Budget { progress: Progress::default(), ..budget.clone() };
-            Ok(to_result(finding, property, scope, &detached, |_| {
+            Ok(to_result(finding, property, scope, &unrecorded(budget), |_| {
                 Err(Bug::new("a counterexample has no instance"))
             }))
         };
@@ -126,7 +126,7 @@ impl Foreign<'_> {
         let proof = proofs.into_iter().reduce(joined);
         let proof = proof.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
         describe(Finding {
-            warning: warnings::vacuous_instance(model, starts),
+            warning: vacuous_instance(model, starts),
             ..bounded(proof, self.options.max_steps)
         })
     }
@@ -165,6 +165,11 @@ impl Foreign<'_> {
         }
         Ok(proof)
     }
+}
+
+/// Whether `result` is the proof of an external verifier, whose method is only its name, as in `by Spin`.
+fn is_by_verifier(result: &CheckResult) -> bool {
+    matches!(&result.status, paramcheck_interface::Status::Proved { proof } if proof.checked_by == CheckedBy::OtherVerifier)
 }
 
 /// Combines the proofs for two sets of instances, so that the evidence describes all of them.

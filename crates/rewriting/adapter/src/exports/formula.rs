@@ -10,8 +10,8 @@ use paramcheck_rewriting_wsks::encoding::EncodeError;
 use paramcheck_rewriting_wsks::query::query;
 use paramcheck_text::diagnostic::codes::input::NO_FORMULA;
 
+use crate::commands::certificate::error_text;
 use crate::model::Core;
-use crate::results::certificate::error_text;
 
 const MONA: Output = Output {
     name: "mona",

@@ -19,7 +19,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use super::RewritingModel;
 use super::instance::Selected;
 use super::words::no_component;
-use crate::results::vacuity;
+use crate::verdict::vacuity;
 
 impl RewritingModel {
     pub(crate) fn definitions(&self) -> Definitions<'_> {

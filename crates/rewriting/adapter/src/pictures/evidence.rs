@@ -22,9 +22,9 @@ use paramcheck_rewriting_unfolding::unfold::unfold;
 use paramcheck_text::counts::plural;
 
 use super::{Chip, Scene, View, architecture};
+use crate::commands::explain::SetProof;
 use crate::evidence::Evidence;
 use crate::model::{RewritingModel, sizes};
-use crate::results::explain::SetProof;
 
 /// The components that make `formula` true in `marking`. Returns `None` if the formula is false or too
 /// expensive to evaluate.

@@ -12,8 +12,8 @@ use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
 
 use super::Row;
+use crate::engines::counterexample;
 use crate::model::RewritingModel;
-use crate::results::counterexample;
 
 /// The name of the column that the built-in emulator fills by default.
 const DEFAULT: &str = "emulation";

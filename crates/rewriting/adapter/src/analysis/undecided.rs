@@ -1,0 +1,162 @@
+//! Collects what is known about a property that no method has decided.
+//!
+//! For `mutex`, that may be: the provers ran out of work, the clause engine has a counterexample to induction, `enter`
+//! does not preserve the invariants, and the next instance worth checking has four nodes. If a runtime error is
+//! reachable, or there is no initial state, nothing else is examined, since no lemma would help.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+use paramcheck_base::limits::Budget;
+use paramcheck_interface::{PropertyId, Reason, Unknown};
+use paramcheck_rewriting_lemmas::inference::Cap;
+use paramcheck_rewriting_protocol::model::Pinned;
+use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
+use paramcheck_rewriting_strategy::views::{FailingSteps, Problem};
+use paramcheck_rewriting_translation::theory::Approximations;
+use paramcheck_rewriting_unfolding::enumerate::nearest_sizes;
+
+use super::obstacles::{self, Examined};
+use super::other_numbers::{self, OtherNumbers};
+use crate::model::{RewritingModel, sizes};
+
+/// The maximum distance between the explored sizes and a suggested larger size.
+const MAX_GAP: usize = 64;
+
+/// The facts about a property that is open after the last turn.
+pub(crate) struct Undecided<'a, 's> {
+    /// The reason that the strategy gives.
+    pub(crate) why: Unknown,
+    /// Whether a limit of the user has ended the run.
+    pub(crate) is_stopped: bool,
+    /// An instance with a reachable runtime error, unless the property is `fault`.
+    pub(crate) faulty: Option<RewritingTree>,
+    /// Whether the search for an initial state has failed.
+    pub(crate) lacks_start: bool,
+    /// The sizes at which no instance has a counterexample.
+    pub(crate) covered: RangeInclusive<usize>,
+    /// The obstacles, unless a runtime error or the lack of an initial state is all that matters.
+    pub(crate) diagnosis: Option<Diagnosis<'a, 's>>,
+}
+
+impl Undecided<'_, '_> {
+    /// Whether a runtime error is the only reason to report. The driver then shows its trace, unless the run has been
+    /// stopped.
+    pub(crate) fn is_due_to_fault(&self) -> bool {
+        self.faulty.is_some() && !self.is_stopped && self.why.reason != Reason::Unsupported
+    }
+}
+
+/// The facts that may help the user to a verdict.
+pub(crate) struct Diagnosis<'a, 's> {
+    /// The largest instance without a counterexample, beyond the covered sizes.
+    pub(crate) largest_cleared: Option<&'a RewritingTree>,
+    /// The arithmetic that the built-in provers do not compute, if only Z3 has an obstacle to show.
+    pub(crate) approximations: Option<&'a Approximations>,
+    pub(crate) obstacles: Vec<Examined<'a, 's>>,
+    /// The limits that the inference of lemmas has reached, if Z3 has an open obligation.
+    pub(crate) inference_caps: BTreeSet<Cap>,
+    pub(crate) failing_steps: Vec<FailingSteps>,
+    pub(crate) next: Option<NextInstances>,
+    pub(crate) other_numbers: Option<OtherNumbers<'a>>,
+}
+
+/// The instances that the user should check next.
+pub(crate) enum NextInstances {
+    /// All those with up to this many components.
+    UpTo(usize),
+    /// Those with the sizes per type and the bounds of this one.
+    Like(RewritingTree),
+}
+
+/// Examines an open `task`. The `selected` properties get results of their own.
+pub(crate) fn examine<'a, 's>(
+    model: &RewritingModel,
+    problem: &'a Problem<'s>,
+    task: &'a Task<'_>,
+    selected: &[PropertyId],
+    budget: &Budget,
+) -> Undecided<'a, 's> {
+    let mut undecided = Undecided {
+        why: task.why(budget),
+        is_stopped: budget.check().is_err(),
+        faulty: if model.is_fault(task.property) { None } else { problem.seen.borrow().faulty.clone() },
+        lacks_start: problem.lacks_start(),
+        covered: *problem.sizes().start()..=task.explored.up_to_size,
+        diagnosis: None,
+    };
+    if !undecided.is_due_to_fault() && !undecided.lacks_start {
+        undecided.diagnosis = Some(diagnose(model, problem, task, selected, budget));
+    }
+    undecided
+}
+
+fn diagnose<'a, 's>(
+    model: &RewritingModel,
+    problem: &'a Problem<'s>,
+    task: &'a Task<'_>,
+    selected: &[PropertyId],
+    budget: &Budget,
+) -> Diagnosis<'a, 's> {
+    let largest_cleared = problem.largest_cleared(task, budget);
+
+    let telling = obstacles::telling(model, problem, task);
+    let approximations = match (&telling[..], problem.translated()) {
+        ([Obstacle::Smt(_)], Some(theory)) => Some(&theory.translation.approximated),
+        _ => None,
+    };
+    let obstacles = telling
+        .into_iter()
+        .map(|obstacle| obstacles::examine(model, problem, task, obstacle, budget))
+        .collect_vec();
+    let has_open_obligation = matches!(task.smt_gap(), Some(SmtGap::Open(..)));
+    let inference_caps = if has_open_obligation { problem.inference_caps() } else { BTreeSet::new() };
+
+    // The steps of other invariants are of interest only if a missing lemma or a hard step is the obstacle.
+    let mut failing_steps = problem.failing_steps(task.id, selected);
+    if !obstacles.iter().any(Examined::has_counterexample_to_induction) {
+        failing_steps.retain(|failing| failing.id == task.id || !failing.undecided.is_empty());
+    }
+
+    let next = next_instances(model, problem, task, budget);
+    let other_numbers = other_numbers::find(model, problem.tuning, task, budget);
+    Diagnosis {
+        largest_cleared,
+        approximations,
+        obstacles,
+        inference_caps,
+        failing_steps,
+        next,
+        other_numbers,
+    }
+}
+
+fn next_instances(
+    model: &RewritingModel,
+    problem: &Problem<'_>,
+    task: &Task<'_>,
+    budget: &Budget,
+) -> Option<NextInstances> {
+    // A check of selected sizes needs all values of the parameters.
+    let has_all_values = problem.seen.borrow().starts.pinned.is_empty()
+        && !matches!(model.protocol.parameters.pinned, Pinned::Unread(_));
+    let has_searched = task.gap.is_some() || task.explored.up_to_size > 0;
+    if !has_all_values || !has_searched {
+        return None;
+    }
+
+    let system = &model.core.system;
+    let smallest = problem.seen.borrow().starts.smallest_nonvacuous.unwrap_or(*problem.sizes().start());
+    let explored = task.explored.up_to_size.max(smallest.saturating_sub(1));
+    let size = nearest_sizes(system, explored, MAX_GAP, budget).ok()?.1?;
+    if !system.bounded.is_empty() || sizes::per_type(system, size + 1).is_none() {
+        return problem.next_instance(task).map(NextInstances::Like);
+    }
+
+    // The clause engine has said what to do, and one more component hardly ever helps then.
+    let has_advice = !obstacles::is_approximated(problem)
+        && task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Clauses(..)));
+    (!has_advice).then_some(NextInstances::UpTo(size))
+}
