@@ -4,12 +4,10 @@
 //! the code that they describe.
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
-//!
-//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Attempts with ever more joins, so that one kind of invariant cannot hold up the others.
 ///
-/// Without the limits, `invariants/slow-election.rws` takes over 3 times as long (8cd56e5c3).
+/// Higher limits repeat less work, and delay the next kind for longer.
 pub(crate) mod rounds {
     /// The maximum number of joins for each set of kinds in the first and in the second round.
     pub(crate) const MAX_FIRST: u64 = 100_000;
@@ -20,7 +18,7 @@ pub(crate) mod rounds {
 
 /// A restart that prefers sets with the same states for all components of a type.
 ///
-/// Without it, `invariants/slow-election.rws` takes millions of joins (8cd56e5c3).
+/// Most invariants are of that form, and are found far sooner. The restart is wasted if the proof needs another.
 pub(crate) mod uniform_sets {
     /// The number of joins after which an inconclusive attempt triggers the restart.
     pub(crate) const RESTART_EFFORT: u64 = 100_000;
@@ -28,8 +26,7 @@ pub(crate) mod uniform_sets {
 
 /// Proofs by cases, for an error with many atoms.
 ///
-/// Each case of `overloaded` in `invariants/depots.rws` takes under 20,000 joins, and the whole error far
-/// more (8cd56e5c3).
+/// The automata of a case are much smaller than those of the whole error. But the cases repeat the work that they share.
 pub(crate) mod cases {
     /// The estimated factor by which each atom multiplies the cost of a proof, at least.
     pub(crate) const ATOM_FACTOR: u64 = 8;
@@ -39,7 +36,7 @@ pub(crate) mod cases {
 
 /// Joins that keep the interface of a rule's parts narrow.
 ///
-/// Without the choice, `table1/alt-philo-generic.rws` takes 1.9 times the work (8cd56e5c3).
+/// Choosing the order costs a little for each rule, and keeps the intermediate results small.
 pub(crate) mod join_order {
     /// The number of waiting parts that are considered for the next join. This suffices for handwritten rules.
     pub(crate) const LOOK_AHEAD: usize = 16;
@@ -47,7 +44,7 @@ pub(crate) mod join_order {
 
 /// Learning from many failures of one fixpoint.
 ///
-/// With batches of one, `table1/tree-linked-leaves-generic.rws` takes 2.9 times the work (8cd56e5c3).
+/// Larger batches need fewer fixpoints, but learn more sets that the proof does not need.
 pub(crate) mod batches {
     /// The number of failing configurations of one size to learn from at once: the minimum, and the number per
     /// type of a variable.
@@ -63,7 +60,7 @@ pub(crate) mod batches {
 
 /// Merged states and higher limits, for a system with many states or types.
 ///
-/// Without merging, `table1/tree-linked-leaves.rws` takes 5 times the work (8cd56e5c3).
+/// Merging costs a pass over the automata, which pays only if they are large.
 pub(crate) mod large_systems {
     /// The number of markings of a join's variables, per choice of their types, from which states are merged.
     /// Below it, merging gains little and makes certificates harder to read.
@@ -74,7 +71,7 @@ pub(crate) mod large_systems {
 
 /// Caches of joins that are small enough to be fast.
 ///
-/// With one table, `topologies/tree3-wave.rws` takes about 1.5 times as long (8cd56e5c3).
+/// A larger cache has more hits, but each is slower once the cache has outgrown the processor's.
 pub(crate) mod join_caches {
     /// The approximate number of pairs of a Q and a production that share a join table. A single table would have
     /// poor locality.
@@ -86,8 +83,7 @@ pub(crate) mod join_caches {
 
 /// A list of all minimal sets of an instance, which serves many properties.
 ///
-/// Without it, a lock with 100 modes, as in the benchmark `growth`, takes 1.2 times as long for 60
-/// properties (8cd56e5c3).
+/// The list costs more than the sets for one property, and less than those for many.
 pub(crate) mod catalogs {
     /// The number of searches for one kind in one instance after which a catalog is built. It costs about as much
     /// as these searches.
@@ -98,8 +94,7 @@ pub(crate) mod catalogs {
 
 /// Safety lemmas that contradict a recurrent set or the end of a run.
 ///
-/// Without them, `liveness/philosophers-polite.rws` takes over 3 times as long. So does
-/// `liveness/philosophers-asym.rws` without their siblings on other variables (8cd56e5c3).
+/// One such lemma can exclude many recurrent sets at once, but each needs a proof of its own.
 pub(crate) mod exclusions {
     /// The number of sizes, of trees per size, and of markings per tree that are sampled at first.
     pub(crate) const SIZES: usize = 3;
@@ -119,7 +114,7 @@ pub(crate) mod exclusions {
 
 /// Traps and siphons that restrict the order of the steps in a recurrent set.
 ///
-/// Without them, `deadlockFree` of `fairness/dijkstra.rws` is not proved (8cd56e5c3).
+/// Some proofs need them. Each enlarges the automata for all later recurrent sets.
 pub(crate) mod closed_sets {
     /// The maximum number of traps and siphons.
     pub(crate) const MAX_CLOSED: usize = 10;
@@ -127,7 +122,7 @@ pub(crate) mod closed_sets {
 
 /// Witnesses of preferred kinds.
 ///
-/// Without them, `each` of `liveness/root-lock.rws` is not proved (8cd56e5c3).
+/// A preferred witness excludes more recurrent sets at once, but the search for one may be in vain.
 pub(crate) mod preferences {
     /// The maximum number of changes to the preferred kinds, for each choice of labels.
     pub(crate) const MAX_PREFERENCES: usize = 12;
@@ -135,7 +130,7 @@ pub(crate) mod preferences {
 
 /// Steps beyond the witness of a recurrent set.
 ///
-/// Without them, `each` of `liveness/root-lock.rws` is not proved (8cd56e5c3).
+/// Some proofs need them. Each further step enlarges the automata.
 pub(crate) mod possibility {
     /// The number of steps explored beyond the witness, for possibility properties.
     pub(crate) const LOOK_AHEAD: usize = 3;
@@ -154,8 +149,8 @@ pub mod dropping {
     pub(crate) const MAX_STEPS: usize = 20_000;
 }
 
-/// Brief attempts under less fairness than is granted, so that a verdict names the weakest level that suffices, as for
-/// `returns` of `liveness/raymond.rws` (e4e11ea65).
+/// Brief attempts under less fairness than is granted, so that a verdict names the weakest level that suffices. Longer
+/// ones would name a weaker level more often, and delay each proof that needs the granted one.
 pub mod fairness_levels {
     /// The units of work for each level below the granted one.
     pub const WORK_BELOW: u64 = 1_500;

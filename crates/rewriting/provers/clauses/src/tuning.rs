@@ -5,19 +5,17 @@
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`, or listed in `tests/upstream`.
 //! Figures are for this prover alone.
-//!
-//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// The instances that the backward search samples.
 ///
-/// Without larger ones for links, `examples/variables/chang-roberts.rws` takes 3 times the work (8cd56e5c3).
+/// Larger instances refute more wrong candidates, above all about links, but each walk in them costs more.
 pub(crate) mod first_instances {
     /// The maximum number of instances of one size that are opened together.
     pub(crate) const MAX_TREES: usize = 16;
     /// The maximum number of instances.
     pub(crate) const MAX_INSTANCES: usize = 80;
-    /// The maximum number of instances that are opened for claims about the initial states. Each can take megabytes. With 4,
-    /// `examples/unknown/votes.rws` loses its proof (77ec035eb).
+    /// The maximum number of instances that are opened for claims about the initial states. Each can take megabytes, but
+    /// with too few, wrong candidates about the start survive.
     pub(crate) const MAX_FOR_STARTS: usize = 16;
     /// The number of instances up to which an architecture counts as having few shapes, like a ring.
     pub(crate) const FEW_INSTANCES: usize = 5;
@@ -33,10 +31,11 @@ pub(crate) mod first_instances {
 pub(crate) mod alternation {
     /// The work for the first samples.
     pub(crate) const SAMPLING_WORK: u64 = 300_000_000;
-    /// The work of the backward search before inference begins. It covers most of `cubicle/flash.cub` (e4e11ea65).
+    /// The work of the backward search before inference begins. It covers most proofs of cache protocols, and delays each
+    /// proof that needs inference.
     pub(crate) const HEAD_START: u64 = 10_000_000;
-    /// The ratio of the work of the first long attempt to that of inference. With 1, `cubicle/chandra_toueg.cub`
-    /// runs out (e4e11ea65).
+    /// The ratio of the work of the first long attempt to that of inference. The hardest proofs by the backward search
+    /// need most of the work, which inference then lacks.
     pub(crate) const ADVANTAGE: u64 = 16;
     /// The least work of a slice.
     pub(crate) const MIN_SLICE: u64 = 1_000_000;
@@ -124,7 +123,7 @@ pub(crate) mod variants {
 
 /// Random walks that prefer new states and rare actions.
 ///
-/// Without the preference, `lemmas/twopc.rws` takes over twice the work with two of five seeds (250321454).
+/// They get to the deep states that refute wrong candidates. The preference costs a lookup for each step.
 pub(crate) mod walks {
     /// The maximum number of steps of one walk.
     pub(crate) const WALK: usize = 30;
@@ -143,7 +142,7 @@ pub(crate) mod walks {
 
 /// Walks that begin at a sample with a new triple of values.
 ///
-/// Without them, `lemmas/twopc.rws` takes 2 to 3 times the work (8cd56e5c3).
+/// They spread the samples over more behaviors. Recording the triples costs time for each sample.
 pub(crate) mod novelty {
     /// The number of samples that are kept for each feature.
     pub(crate) const RECENT: usize = 4;
@@ -151,7 +150,7 @@ pub(crate) mod novelty {
 
 /// Walks that draw a few steps of each action, instead of listing all.
 ///
-/// Without them, `inference/noisy-links.rws` takes over 3 times as long (8cd56e5c3).
+/// Drawing is much faster if an action has many arguments, but may miss a step that is rarely enabled.
 pub(crate) mod draws {
     /// The number of successors of a state above which the walks in its instance no longer list them.
     pub(crate) const MAX_LISTED: usize = 64;
@@ -161,7 +160,7 @@ pub(crate) mod draws {
 
 /// Walks that begin at a sample with a rare combination of values.
 ///
-/// Without them, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with one of five seeds (250321454).
+/// Wrong candidates mostly fail near such samples. Finding them costs a pass over all samples.
 pub(crate) mod outliers {
     /// The percentage of the walks with `Focus::Outliers` that begin at an outlier.
     pub(crate) const OUTLIER_PERCENT: u64 = 60;
@@ -171,7 +170,7 @@ pub(crate) mod outliers {
 
 /// Walks that favor some components and actions.
 ///
-/// Without them, the bug of `inference/rounds.rws` takes 4 times the work (20ef07f1d).
+/// They get to the states that need one component to run ahead, and reach typical states less often.
 pub(crate) mod swarm {
     /// The maximum number of steps of one walk, per component.
     pub(crate) const LENGTH: usize = 6;
@@ -181,7 +180,7 @@ pub(crate) mod swarm {
 
 /// Further walks of the backward search, when its candidates are refuted.
 ///
-/// Without them, an earlier `variables/ewd840.rws` is not proved with one of five seeds (20a13a27e).
+/// One more sample may save many wrong candidates. But the walks take work from the search itself.
 pub(crate) mod resampling {
     /// The number of steps of all walks above which growing clauses cause no further walks.
     pub(crate) const MAX_STEPS: usize = 50_000;
@@ -192,7 +191,7 @@ pub(crate) mod resampling {
 
 /// Weaker generalization after many wrong candidates.
 ///
-/// Without it, `unsafe8` of `cubicle/hirr_pvcoherence.cub` is not proved with three of five seeds (250321454).
+/// Weaker candidates are more often true, but a proof needs more of them.
 pub(crate) mod caution {
     /// The number of wrong candidates after which the samples count as unreliable.
     pub(crate) const CAUTIOUS_AFTER: usize = 10;
@@ -204,7 +203,7 @@ pub(crate) mod caution {
 
 /// Candidates about components with as few links between them as possible.
 ///
-/// Without them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed (8cd56e5c3).
+/// Such a candidate covers more cases at once, but is more often wrong.
 pub(crate) mod distant_components {
     /// The number of places in the open instances among which the relations of an escape are chosen.
     pub(crate) const MAX_EMBEDDINGS: usize = 100;
@@ -212,7 +211,7 @@ pub(crate) mod distant_components {
 
 /// Samples that result from ignoring a guard, if no real step refutes a candidate.
 ///
-/// Without the walks from them, `lemmas/twopc.rws` takes up to 3 times the work, depending on the seed (8cd56e5c3).
+/// They suggest lemmas that the real samples cannot. But they may be unreachable, and so refute a true candidate.
 pub(crate) mod abstract_samples {
     /// The maximum number of sampled states of a pre-image in which its transition is executed.
     pub(crate) const MAX_HITS: usize = 12;
@@ -244,7 +243,7 @@ pub(crate) mod term_depth {
 
 /// Refutations that name a new element only if an unsatisfiable core asks for it.
 ///
-/// Without them, `inference/citations.rws` takes over 3 times as long (8cd56e5c3).
+/// That keeps the number of instances of quantifiers small, at the cost of more calls to the SAT solver.
 pub(crate) mod directed {
     /// The term depth at which a chain of elements counts as endless.
     pub(crate) const MAX_TERM_DEPTH: usize = 12;
@@ -281,8 +280,8 @@ pub(crate) mod as_written {
 
 /// The unbalanced instances that inference samples.
 ///
-/// They save work on protocols with several types, such as Paxos. If the large ones are opened at
-/// once, `inference/multicast-trees.rws` takes over 3 times as long (8cd56e5c3).
+/// They save work on protocols with several types, such as Paxos. The large ones are costly, so they are opened only when
+/// needed.
 pub(crate) mod profiles {
     /// The number of trees of one size among which instances are chosen.
     pub(crate) const MAX_TREES: usize = 250;
@@ -320,7 +319,7 @@ pub(crate) mod profiles {
 
 /// The walks between the obligations of inference.
 ///
-/// With only the first walks, `lemmas/twopc.rws` is not proved (20ef07f1d).
+/// A walk that refutes a candidate is far cheaper than a failed proof of it. Most walks refute none.
 pub(crate) mod inference_walks {
     /// The ratio of the other work to that of the walks. It doubles whenever they refute no candidate.
     pub(crate) const PATIENCE: u64 = 2;
@@ -332,8 +331,7 @@ pub(crate) mod inference_walks {
 
 /// Tests of a claim in small instances, before and between its refutations.
 ///
-/// Without the tests of new claims, `quorums/paxos-no-lemma.rws` takes 1.3 to 1.5 times the work with five seeds
-/// (250321454).
+/// A test that finds a counterexample saves a refutation that cannot succeed. For a true claim, it is wasted.
 pub(crate) mod screening {
     /// The work for encoding the steps of one instance.
     pub(crate) const ENCODING_WORK: u64 = 5_000_000;
@@ -364,8 +362,7 @@ pub(crate) mod templates {
 
 /// Rounds of candidates with more and more defined atoms.
 ///
-/// Without atoms, `inference/best-bid.rws` is not proved. Without their penalty, `quorums/paxos-no-lemma.rws`
-/// takes over 3 times as long (8cd56e5c3).
+/// Some lemmas need such atoms. But each multiplies the candidates, so those with fewer are tried first.
 pub(crate) mod atoms {
     /// The work of one round in the first pass, apart from successful refutations. If that ends a round, there is another pass with twice as much.
     pub(crate) const ROUND_WORK: u64 = 150_000_000;
@@ -397,7 +394,7 @@ pub(crate) mod wide_arrays {
 
 /// Candidates and topology lemmas from the last model of a failed refutation.
 ///
-/// Without these candidates, `quorums/paxos-no-lemma.rws` takes over 3 times as long (8cd56e5c3).
+/// They exclude exactly what has stopped the refutation. Examining a larger part of the model costs exponentially more.
 pub(crate) mod structures {
     /// The number of elements of a structure that are examined.
     pub(crate) const MAX_EXAMINED_ELEMENTS: usize = 9;
@@ -409,7 +406,7 @@ pub(crate) mod structures {
 
 /// Attempts with one instance of the least-element principle at a time.
 ///
-/// Without them, `deadlock` of `induction/clh-lemmas.rws` takes over 3 times as long (8cd56e5c3).
+/// Several instances at once would distract the refutation. So each costs an attempt of its own.
 pub(crate) mod least_elements {
     /// The maximum number of instances that are tried for one error.
     pub(crate) const MAX_TRIED: usize = 40;
@@ -430,14 +427,15 @@ pub(crate) mod least_elements {
 
 /// Induction along links.
 ///
-/// Without it, `deadlock` of `examples/variables/dijkstra-ring.rws` is not proved (5a0a27646).
+/// It proves what holds for each component because it holds for its neighbor. Each attempt costs a run of the direct
+/// engine.
 pub(crate) mod links {
     /// The maximum number of sets of an abstraction.
     pub(crate) const MAX_SETS: usize = 12;
     /// The maximum number of abstractions of one formula.
     pub(crate) const MAX_FOCUSES: usize = 24;
     /// The work for a model of one abstraction in the sampled instances. Finding one takes about a tenth of it, whereas
-    /// excluding all can cost more than the direct engine, as for `links/leader.rws` (bfa8e322b).
+    /// excluding all can cost more than the direct engine.
     pub(crate) const MODEL_WORK: u64 = 500_000;
     /// The budget checks of the direct engine for one abstraction.
     pub(crate) const MAX_CHECKS: u64 = 300;
@@ -447,7 +445,7 @@ pub(crate) mod links {
 
 /// The splits of a deadlock on a least member.
 ///
-/// Without them, `examples/deadlocks/ordered-locks.rws` is not proved (e32ba7270).
+/// They prove that the component with the least value can move. Each split is a further obligation.
 pub(crate) mod splits {
     /// The number of the largest instances whose samples rank the splits.
     pub(crate) const MAX_INSTANCES: usize = 6;

@@ -4,8 +4,6 @@
 //! the code that they describe.
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`.
-//!
-//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Tests of the counted component, from the variables around it.
 ///
@@ -19,7 +17,7 @@ pub(crate) mod features {
 
 /// Conditions that combine several features.
 ///
-/// The equation of `counters/election.rws` needs two (8cd56e5c3).
+/// Some counters need a condition on two features. Each further one multiplies the conditions that are tried.
 pub(crate) mod conditions {
     /// The maximum number of features in a condition.
     pub const MAX_WIDTH: usize = 3;

@@ -4,8 +4,6 @@
 //! the code that they describe.
 //!
 //! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
-//!
-//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Random walks in the smallest instances.
 ///
@@ -31,7 +29,7 @@ pub(crate) mod samples {
 
 /// Sets of tuples of components, by the values of variables.
 ///
-/// With single components only, `termination` of `progress/atomic-commit.rws` is not proved (8cd56e5c3).
+/// Some rankings count pairs, such as the messages between two components. Each further component multiplies the sets.
 pub(crate) mod sets {
     /// The maximum number of values of a type, and of elements of an array, that get a set each.
     pub(crate) const MAX_VALUES: usize = 32;
@@ -43,10 +41,10 @@ pub(crate) mod sets {
 
 /// Intervals of natural numbers, and comparisons of their ends.
 ///
-/// Without them, `queues/catch-up.rws` and `examples/variables/ticket-lock.rws` are not proved (00c2f278d).
+/// Rankings for tickets and queues need them. They multiply the candidates in each model with numbers.
 pub(crate) mod numbers {
-    /// The number of values in the samples, besides those up to the initial ones. The smallest instance is also
-    /// sampled with twice as many, without which the first argument for `queues/lease.rws` is wrong (00c2f278d).
+    /// The number of values in the samples, besides those up to the initial ones. More values make each sample slower.
+    /// With fewer, a step may only seem to stop, so the smallest instance is also sampled with twice as many.
     pub(crate) const BOUND: usize = 4;
     /// The greatest constant of a model up to which numbers are sampled, and get a set each.
     pub(crate) const MAX_CONSTANT: usize = 12;
@@ -62,7 +60,7 @@ pub(crate) mod equations {
 
 /// Lists of ranks along an order.
 ///
-/// The proofs of `examples/variables/collect.rws` and `k-state.rws` each use a list of two (36052cba1).
+/// Known proofs need a list of two. Each further rank multiplies the candidates.
 pub(crate) mod lists {
     /// The number of steps to which a list is fitted before it is tested on all.
     pub(crate) const FIRST_WITNESSES: usize = 32;
@@ -70,7 +68,7 @@ pub(crate) mod lists {
 
 /// Sets by the target of a reference.
 ///
-/// Without them, `progress/retry.rws` is not proved (20ef07f1d).
+/// A wait on whatever a variable refers to needs them. They add candidates for each reference in the model.
 pub(crate) mod targets {
     /// The maximum number of tests of targets.
     pub(crate) const MAX_TARGET_TESTS: usize = 64;
@@ -92,7 +90,7 @@ pub(crate) mod orders {
 
 /// Further arguments after one has failed.
 ///
-/// Without them, `rankings/srikanth-toueg.rws` and `progress/lock-order.rws` are not proved (20ef07f1d).
+/// The first argument that fits the samples is sometimes false. Each further one costs a whole attempt at a proof.
 pub mod arguments {
     /// The maximum number of arguments that are tried under one fairness assumption.
     pub const MAX_ARGUMENTS: usize = 6;
@@ -102,7 +100,7 @@ pub mod arguments {
 
 /// Restarts of the clause engine with other samples.
 ///
-/// Without them, a Boolean that one step flips costs `progress/stack.rws` its proof (83e5554ca).
+/// They keep a harmless edit from costing a proof. They take work from the long search.
 pub mod restarts {
     /// The work after which a failed search counts as long, in budget checks.
     pub const LONG_WORK: u64 = 4_000;
@@ -116,7 +114,7 @@ pub mod restarts {
 ///
 /// See the note `lost-without` for `ranking/draining`.
 pub mod draining {
-    /// The multiple of the usual work that inference gets. With 1, it ends for `deadlocks/up-down.rws` after the right
-    /// split has been found (f2f5cf9ab).
+    /// The multiple of the usual work that inference gets. With less, it may end just after it has found the right split.
+    /// With more, a wrong argument takes longer to fail.
     pub const INFERENCE_FACTOR: u64 = 4;
 }

@@ -2,15 +2,10 @@
 //!
 //! They affect which proofs are found and how fast, but not soundness. Safety limits and the costs of operations stay with
 //! the code that they describe.
-//!
-//! Models outside `examples` are in `tests/cases/rewriting`. Figures are for this prover alone.
-//!
-//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 /// Two encodings of a bound on a count.
 ///
-/// `two_tokens` of `examples/ring.rs` gets the first, and a bound as in `examples/stars/car-park.rws` the
-/// second (8cd56e5c3).
+/// The first is smaller for a low bound, and the second for a high one.
 pub(crate) mod counting {
     /// The largest bound that is encoded by quantifying nodes. Larger bounds use partial sums.
     pub(crate) const MAX_QUANTIFIED: u64 = 3;
@@ -18,7 +13,7 @@ pub(crate) mod counting {
 
 /// Simplification of the formulas that are predicted to be expensive.
 ///
-/// Without it, MONA takes 1.5 times as long for `table1/tree-linked-leaves.rws` (8cd56e5c3).
+/// It can shorten MONA's run, but takes longer than MONA does on an easy formula.
 pub(crate) mod simplification {
     /// On words, simplification requires a set quantifier whose body has more tracks than this.
     pub(crate) const WIDE: usize = 30;
