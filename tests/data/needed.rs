@@ -8,7 +8,7 @@ use paramcheck::cli::test;
 use paramcheck::languages::ALL;
 use paramcheck::{Budget, Options};
 use paramcheck_expected::Case;
-use paramcheck_rewriting_strategy::schedule::method_names;
+use paramcheck_rewriting_strategy::table::method_names;
 use paramcheck_test_support::{attempts, corpus, upstream};
 use serde_json::Value;
 

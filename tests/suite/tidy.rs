@@ -293,6 +293,43 @@ fn the_search_of_instances_knows_no_prover() {
     }
 }
 
+/// Returns the lines of code that have one of `patterns`, in the files of the strategy whose paths start with one of `modules`.
+fn in_strategy(modules: &[&str], patterns: &[&str]) -> Vec<String> {
+    let patterns: Vec<_> = patterns.iter().map(|pattern| (*pattern).to_owned()).collect();
+    let mut found = lines_with(&patterns);
+    found.retain(|place| {
+        let path = place.strip_prefix("crates/rewriting/strategy/src/");
+        path.is_some_and(|path| modules.iter().any(|module| path.starts_with(module)))
+    });
+    found
+}
+
+#[test]
+fn no_method_runs_another() {
+    let found =
+        in_strategy(&["methods", "views", "derivation", "facts", "table"], &["schedule::", "Scheduler"]);
+    assert!(found.is_empty(), "report `Fact::Derived` or `Fact::Needs` instead: {found:#?}");
+    assert!(!in_strategy(&["schedule"], &["Scheduler"]).is_empty());
+}
+
+#[test]
+fn methods_share_only_facts() {
+    let found =
+        in_strategy(&["methods", "views", "derivation", "remarks"], &["mut Task", "mut [Task", "mut Facts"]);
+    assert!(found.is_empty(), "add a `Fact` to the draft instead: {found:#?}");
+
+    // The decider of a view caches results that depend only on that view.
+    let mut found = in_strategy(&["views", "derivation"], &["RefCell", "Mutex<"]);
+    found.retain(|place| !place.contains("/views/system/decider.rs"));
+    assert!(found.is_empty(), "a problem is immutable: {found:#?}");
+}
+
+#[test]
+fn only_the_table_says_when_a_method_begins() {
+    let found = in_strategy(&["methods", "views"], &["turn.round <", "turn.round >"]);
+    assert!(found.is_empty(), "give the row or the part a `first_round` instead: {found:#?}");
+}
+
 #[test]
 fn the_model_of_a_protocol_is_the_lowest_layer_of_its_crate() {
     let mut files = files();

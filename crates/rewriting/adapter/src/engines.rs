@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use paramcheck_checker::verifiers::NO_HOST;
 use paramcheck_interface::{Failure, Options};
-use paramcheck_rewriting_strategy::schedule::method_names;
+use paramcheck_rewriting_strategy::table::{MethodId, method_names};
 use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, MonaSetup, Tuning};
 use paramcheck_rewriting_wsks::mona;
 use paramcheck_rewriting_wsks::mona::Worker;
@@ -52,7 +52,8 @@ pub fn mona_worker() -> Option<ExitCode> {
 
 /// Configures the engine with this name.
 pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Failure> {
-    let others: &[&str] = if engine == Z3 { &["clauses", "sets", "equations"] } else { &[] };
+    let others: &[MethodId] =
+        if engine == Z3 { &[MethodId::Clauses, MethodId::Sets, MethodId::Equations] } else { &[] };
     let engine = match engine {
         Z3 if options.host.and_then(|host| host.find(&[Z3])).is_none() => {
             return Err(Failure::input(&MISSING_BACKEND, "the program `z3` was not found", INSTALL_Z3));
@@ -70,7 +71,7 @@ pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Fail
     };
 
     let mut tuning = Tuning { engine, ..Tuning::new(options)? };
-    tuning.skipped.extend(others.iter().map(|method| (*method).to_owned()));
+    tuning.skipped.extend(others.iter().map(|method| method.name().to_owned()));
     if let Some(name) = tuning.skipped.iter().find(|name| !method_names().contains(name)) {
         let help = format!("possible values: {}", method_names().join(", "));
         return Err(Failure::invalid(format!("there is no method `{name}`"), help));

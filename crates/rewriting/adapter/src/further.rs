@@ -139,12 +139,12 @@ fn for_all_sizes(
 ) -> Result<Vec<Answer>, Invalid> {
     let tuning = &Tuning { budget: unrecorded(&tuning.budget), ..tuning };
     let storage = Storage::default();
-    let tasks = solve(&Problem::new(model.subject(), tuning, &storage), goals, None, budget, &mut |_, _| {})?;
+    let known = solve(&Problem::new(model.subject(), tuning, &storage), goals, None, budget, &mut |_, _| {})?;
 
     let answer = |task: &Task<'_>| match task.decision {
         Some(Ok(Decision::Proved(_))) => Answer::Holds,
         Some(Ok(Decision::Violated(_))) => Answer::Violated,
         Some(Err(_)) | None => Answer::Open,
     };
-    Ok(tasks.iter().map(answer).collect())
+    Ok(goals.iter().map(|id| answer(known.task(*id))).collect())
 }

@@ -39,4 +39,4 @@ mod verdict;
 
 pub use engines::mona_worker;
 pub use language::{Cubicle, Generated, Rewriting};
-pub use paramcheck_rewriting_strategy::schedule::method_names;
+pub use paramcheck_rewriting_strategy::table::{MethodId, method_names};

@@ -1,29 +1,34 @@
 //! From a property of a rewriting system to a checked proof, a replayed counterexample, or the reasons why there is
 //! neither. The crate `adapter` reports these results.
 //!
-//! For all sizes, [`schedule::solve`] lets the `methods` take turns on a [`Problem`](views::Problem). A method asks
-//! the problem for a view, such as its instances, a system without variables or a theory, and never for the kind of
-//! model. Its outcome goes into a [`Task`](task::Task). `docs/internals/strategy.md` describes the design.
+//! For all sizes, [`schedule::solve`] lets the `methods` take turns on a [`Problem`](views::Problem), as the [`table`] says.
+//! A method asks the problem for a view, such as its instances, a system without variables or a theory, and never for the
+//! kind of model. It reads the [`Facts`](facts::Facts) so far, and reports further ones. `docs/internals/strategy.md`
+//! describes the design.
 //!
 //! | layer, from the top | modules |
 //! | --- | --- |
-//! | the loop | [`schedule`], and [`remarks`] for facts that change no verdict |
+//! | the loop | [`schedule`], and [`remarks`] for searches that change no verdict |
 //! | stored proofs | [`repair`], which recomputes their refutations |
-//! | the methods | [`methods`]: one module each, with its prover and the check of its evidence |
-//! | the forms of a model that they share | [`views`] |
-//! | their progress on a property | [`task`] |
-//! | the search of instances | [`instances`], which also serves fixed sizes |
-//! | input and output | [`subject`], [`fairness`], [`Tuning`], [`Status`], and `work` for the unit of effort |
+//! | what runs when | [`table`] |
+//! | the methods | [`methods`]: one module each, with its prover and the check of its evidence; `turn` is their interface |
+//! | the forms of a model that they share | [`views`], and [`derivation`] for the edits of a model |
+//! | what they tell each other | [`facts`], with a [`task`] for each property |
+//! | input and output | [`Tuning`], [`Status`], and `work` for the unit of effort |
 //!
 //! This crate reads no file and starts no process. Other verifiers run on the host that the caller provides.
 
+pub mod derivation;
 mod explorer;
+pub mod facts;
 pub mod methods;
 pub mod remarks;
 pub mod repair;
 pub mod schedule;
+pub mod table;
 pub mod task;
 mod tuning;
+mod turn;
 mod verdict;
 pub mod views;
 mod work;

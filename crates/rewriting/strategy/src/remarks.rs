@@ -9,6 +9,7 @@ use paramcheck_rewriting_search::fairness::{granted, strongest};
 use paramcheck_rewriting_search::sweep::Query;
 
 use crate::Status;
+use crate::facts::{Draft, Facts};
 use crate::task::Task;
 use crate::views::Problem;
 
@@ -27,6 +28,7 @@ pub enum MoreFairness {
 /// Returns the fairness levels below `strength`, each with an instance that violates the property if one is found.
 pub fn weaker_levels(
     problem: &Problem<'_>,
+    known: &Facts<'_>,
     task: &Task<'_>,
     strength: Strength,
     budget: &Budget,
@@ -41,7 +43,7 @@ pub fn weaker_levels(
         // A level without a counterexample has none above it.
         let mut violating = task.refuted_levels.get(&level).cloned();
         if violating.is_none() && levels.values().all(Option::is_some) {
-            violating = smallest_violation(problem, task, assumption, budget);
+            violating = smallest_violation(problem, known, task, assumption, budget);
         }
         levels.insert(level, violating);
     }
@@ -52,6 +54,7 @@ pub fn weaker_levels(
 /// there is no stronger level, or if the search is inconclusive.
 pub fn more_fairness(
     problem: &Problem<'_>,
+    known: &Facts<'_>,
     task: &Task<'_>,
     tree: &RewritingTree,
     budget: &Budget,
@@ -67,12 +70,13 @@ pub fn more_fairness(
         let assumption = fairness;
         let mut query = problem.query(task);
         query.assumptions = vec![assumption.clone()];
-        violating = match problem.search_instance(tree, query, 10 * STATES, budget).ok()? {
-            Status::Violated(_) => Some(tree.clone()),
-            Status::Proved(()) if problem.subject.protocol.has_value_sorts() => return None,
-            Status::Proved(()) => smallest_violation(problem, task, assumption, budget),
-            Status::Unknown(()) => return None,
-        };
+        violating =
+            match problem.search_instance(tree, query, 10 * STATES, &mut Draft::new(known), budget).ok()? {
+                Status::Violated(_) => Some(tree.clone()),
+                Status::Proved(()) if problem.subject.protocol.has_value_sorts() => return None,
+                Status::Proved(()) => smallest_violation(problem, known, task, assumption, budget),
+                Status::Unknown(()) => return None,
+            };
         if violating.is_none() {
             return Some(MoreFairness::MayHelp(strength));
         }
@@ -82,12 +86,15 @@ pub fn more_fairness(
 
 fn smallest_violation(
     problem: &Problem<'_>,
+    known: &Facts<'_>,
     task: &Task<'_>,
     assumption: Fairness,
     budget: &Budget,
 ) -> Option<RewritingTree> {
     let mut queries = [problem.query(task)];
     queries[0].assumptions = vec![assumption];
-    problem.search_sizes(problem.unexplored(task), &mut queries, STATES, budget).ok()?;
+    problem
+        .search_sizes(problem.unexplored(task), &mut queries, STATES, &mut Draft::new(known), budget)
+        .ok()?;
     Some(queries[0].result.take()?.ok()?.net.tree().clone())
 }

@@ -1,6 +1,4 @@
 //! The parameters of the engines for all sizes, derived from the user's [`Options`].
-//!
-//! A claim with a commit in parentheses was observed there, and no test checks that it still holds.
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::host::Host;
@@ -16,16 +14,14 @@ const MAX_STATES: usize = 1_000_000;
 /// The default of [`Tuning::sweep_states`].
 const SWEEP_STATES: usize = 300_000;
 
-/// The budget that doubles. The shares are in [`TABLE`](crate::methods::TABLE).
+/// The budget that doubles. The shares and the first rounds of the methods are in the [table](crate::table).
 pub(crate) mod rounds {
     /// The budget of the first round, in units of work.
     pub(crate) const FIRST_BUDGET: u64 = 32;
-    /// The number of rounds by default. `cubicle/chandra_toueg.cub` needs the last (e4e11ea65).
-    pub(crate) const ROUNDS: usize = 6;
+    /// The last round by default, from 0. One more would prove a little more, and double the time until an unknown result.
+    pub(crate) const LAST_ROUND: usize = 5;
     /// The number of rules, interactions and transitions beyond which the budget grows with the model.
     pub(crate) const USUAL_SIZE: usize = 200;
-    /// The round in which rankings begin to use orders from history, as `progress/echo.rws` needs (e4e11ea65).
-    pub(crate) const ORDERS_ROUND: usize = 2;
     /// The number of rounds for a liveness property of a model in which a runtime error is known to be reachable.
     pub(crate) const FAULTY_ROUNDS: usize = 3;
     /// The round in which a deadlock gets its first diagnosis. Inference excludes most deadlocks before.
@@ -34,22 +30,10 @@ pub(crate) mod rounds {
     pub(crate) const SECOND_DIAGNOSIS_ROUND: usize = 3;
     /// The number of rounds in which `fault` has turns of its own although no proof needs it yet.
     pub(crate) const PREMISE_ROUNDS: usize = 3;
-    /// The first round in which Z3 may run.
-    pub(crate) const SMT_ROUND: usize = 1;
-    /// The round in which the invariants that are not selected get their own proofs, unless they are needed before.
-    pub(crate) const LEMMAS_ROUND: usize = 4;
-    /// The number of rounds by which that work then lags behind.
-    pub(crate) const LEMMAS_LAG: usize = 2;
-    /// The first round with work on a generalized model. Most proofs of the model itself come before.
-    pub(crate) const GENERALIZED_ROUND: usize = 3;
-    /// The number of rounds by which that work lags behind, until the last round.
-    pub(crate) const GENERALIZED_LAG: usize = 2;
 }
 
-/// The searches of single instances. IC3 needs most of their share for `searches/abd-messages.rws` (e4e11ea65).
+/// The searches of single instances.
 pub(crate) mod probes {
-    /// The first round with such searches. Most proofs come before.
-    pub(crate) const FIRST_ROUND: usize = 2;
     /// One instance gets one of this many parts of the limit on states.
     pub(crate) const STATE_PARTS: usize = 3;
 }
@@ -58,8 +42,6 @@ pub(crate) mod probes {
 pub(crate) mod swarm {
     /// A random run gets one of this many parts of a turn. Its steps may take half of that.
     pub(crate) const RUN_PARTS: u64 = 2;
-    /// The first round with exhaustive searches. Most proofs come before.
-    pub(crate) const FIRST_SEARCH_ROUND: usize = 2;
     /// An exhaustive search gets one of this many parts of a turn.
     pub(crate) const SEARCH_PARTS: u64 = 3;
     /// The maximum number of instances that one turn draws for them.
@@ -72,8 +54,6 @@ pub(crate) mod swarm {
 
 /// The search for lassos that repeat at later times.
 pub(crate) mod clocks {
-    /// The first round with that search. Most proofs come before.
-    pub(crate) const FIRST_ROUND: usize = 1;
     /// Before the last round, it uses one of this many parts of a turn. A long timeout needs the rest.
     pub(crate) const EARLY_PARTS: usize = 3;
     /// The number of sizes that it tries after the least.

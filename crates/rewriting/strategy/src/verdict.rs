@@ -100,6 +100,20 @@ impl Unresolved {
     pub fn is_beyond_invariants(&self) -> bool {
         matches!(self.why.reason, Reason::Inconclusive | Reason::StateLimit)
     }
+
+    /// Records whether the potential counterexample is reachable. If the final search cannot tell, its limit on states is
+    /// what the user may raise.
+    pub(crate) fn record_search(&mut self, reach: Reach, is_final: bool) {
+        let Some(found) = &mut self.potential_counterexample else { return };
+        found.reach = reach;
+
+        let is_spurious = reach == Reach::Unreached;
+        if is_final && !is_spurious && self.is_beyond_invariants() {
+            self.why = Unknown::new(Reason::StateLimit, "not proved within --max-states");
+        } else if is_spurious && self.why.reason == Reason::StateLimit {
+            self.why = not_proved();
+        }
+    }
 }
 
 /// A marking that satisfies the error condition and every invariant found. It may be unreachable.

@@ -1,45 +1,37 @@
-//! A model with its views. Each view is built when a method first asks for it.
+//! A model with its views. A problem never changes, but it builds each view only when a method first asks for it.
+//!
+//! `sets` asks for `problem.system(mutex)`, and gets the model as a system without variables. `probe` asks for the same,
+//! and gets it at no cost. A view depends only on the problem and on the arguments, and never on who asks first.
 //!
 //! | view | what it is |
 //! | --- | --- |
 //! | instances | the nets of the trivial expansion, or else guarded commands |
 //! | a system without variables | the trivial expansion, or else an expansion for one property |
-//! | a theory | the translation of the model |
+//! | a theory | the translation of the model; `guides` add history variables and hints to it |
 //!
-//! Five changes of the model come before a view: `guides` add history variables and hints, `reduced` replaces counters
-//! by counts, `relaxed` omits initial conditions, `generalized` replaces large numbers by parameters, and `lemmas` assumes
-//! what Z3 has proved.
+//! An edit of the model is no view, but a [further problem](crate::derivation).
 
 pub(crate) mod arithmetic;
 pub mod counters;
-mod failing;
-mod generalized;
+mod derived;
 mod guides;
-mod lemmas;
-mod reduced;
-mod relaxed;
 mod search;
 mod smt;
-mod solved;
 pub mod system;
 pub mod theory;
 
-pub use failing::FailingSteps;
-pub(crate) use failing::SurveyedStep;
-pub(crate) use generalized::GeneralizedView;
+pub use derived::ReducedView;
 pub(crate) use guides::Guide;
-pub use reduced::ReducedView;
-pub(crate) use relaxed::RelaxedView;
 pub use smt::smt_properties;
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
-use std::cell::{OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use elsa::{FrozenMap, FrozenVec};
 use paramcheck_base::index::Idx;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::generalization::Source;
@@ -48,14 +40,16 @@ use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_search::pinning;
 use paramcheck_rewriting_search::sizes::{largest_size, searched_sizes};
 use paramcheck_rewriting_search::subject::Subject;
-use paramcheck_rewriting_search::sweep::Observations;
 use paramcheck_rewriting_translation::expansion::Expansion;
 
 use self::arithmetic::Arithmetic;
-use self::solved::Solved;
+use self::guides::Additions;
 use self::system::decider::Decider;
 use crate::Tuning;
-use crate::task::Ending;
+use crate::derivation::{Derivation, ProblemKind};
+use crate::facts::Facts;
+use crate::table::parts::SEARCH_EXHAUSTIVE;
+use crate::turn::Ending;
 
 /// A value that is computed once, unless the allowance ends first.
 struct Lazy<T>(OnceCell<Result<T, Ending>>);
@@ -82,14 +76,12 @@ impl<T> Lazy<T> {
 /// The translations that the views of a [`Problem`] borrow.
 #[derive(Default)]
 pub struct Storage {
-    reduced: Lazy<Box<reduced::Reduced>>,
-    relaxed: OnceCell<Vec<relaxed::Relaxed>>,
-    generalized: OnceCell<Vec<generalized::Generalized>>,
-    whole: OnceCell<Box<Storage>>,
-    restricted: [OnceCell<Box<lemmas::Restricted>>; lemmas::MAX_VERSIONS],
     orders: Lazy<Vec<Order>>,
-    safety_with_sets: OnceCell<Vec<Guide>>,
-    safety_with_orders: OnceCell<Vec<Guide>>,
+    /// The extended models for some safety properties.
+    safety_guides: FrozenMap<Additions, Vec<Guide>>,
+    /// The derivations of the problem, and the translations for each of their models.
+    derivations: FrozenVec<Arc<Derivation>>,
+    derived: FrozenVec<Box<Storage>>,
     by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
 }
 
@@ -110,8 +102,8 @@ struct Views<'s> {
     system: Lazy<SystemView<'s>>,
 }
 
-/// A model whose properties are to be decided for all sizes, with its views and the facts that have been established about
-/// it. The working state of a method belongs to that method, and the progress on a property to its task.
+/// A model whose properties are to be decided for all sizes, with its views. The working state of a method belongs to that
+/// method, and its results to the [`Facts`].
 pub struct Problem<'s> {
     /// The model.
     pub subject: Subject<'s>,
@@ -119,27 +111,22 @@ pub struct Problem<'s> {
     pub source: Option<Source<'s>>,
     /// The user's choices.
     pub tuning: &'s Tuning,
-    /// The facts that the searches have collected so far.
-    pub seen: RefCell<Observations>,
+    /// Its own kind, after those of its ancestors.
+    kinds: Vec<ProblemKind>,
+    /// The edit that has led to it, if it is derived.
+    origin: Option<&'s Derivation>,
+    /// The problems that are derived from it. It only keeps them alive.
+    derived: FrozenVec<Box<Problem<'s>>>,
     storage: &'s Storage,
     views: Vec<OnceCell<Box<Views<'s>>>>,
     /// The engine for the trivial expansion. It serves all properties.
     decider: Option<Rc<Decider<'s>>>,
     theory: Lazy<TheoryView<'s>>,
-    theories_with_sets: Lazy<Vec<TheoryView<'s>>>,
-    theories_with_orders: Lazy<Vec<TheoryView<'s>>>,
-    reduced: OnceCell<Box<ReducedView<'s>>>,
-    relaxed: OnceCell<Vec<RelaxedView<'s>>>,
-    generalized: OnceCell<Vec<GeneralizedView<'s>>>,
-    whole: OnceCell<Box<Problem<'s>>>,
-    restricted: [OnceCell<Box<Problem<'s>>>; lemmas::MAX_VERSIONS],
-    /// The results of Z3.
-    pub(crate) solved: RefCell<Solved>,
+    guided_theories: FrozenMap<Additions, Vec<TheoryView<'s>>>,
+    relaxations: OnceCell<Vec<Arc<Derivation>>>,
+    generalizations: OnceCell<Vec<Arc<Derivation>>>,
     arithmetic: OnceCell<Arithmetic>,
     sizes: OnceCell<RangeInclusive<usize>>,
-    /// The lemmas that have been proved so far.
-    established: RefCell<BTreeMap<PropertyId, guides::Established>>,
-    failures: RefCell<failing::Failures>,
     /// Whether the user sees interim results. The methods then do extra work for them, which changes no verdict.
     pub is_watched: bool,
 }
@@ -152,25 +139,24 @@ impl<'s> Problem<'s> {
             subject,
             source: None,
             tuning,
-            seen: RefCell::default(),
+            kinds: vec![if tuning.has_conjectures { ProblemKind::Conjectures } else { ProblemKind::Model }],
+            origin: None,
+            derived: FrozenVec::new(),
             storage,
             views: subject.goals.iter().map(|_| OnceCell::new()).collect(),
             decider: subject.trivial.map(|expansion| Rc::new(Decider::new(&expansion.system))),
             theory: Lazy::default(),
-            theories_with_sets: Lazy::default(),
-            theories_with_orders: Lazy::default(),
-            reduced: OnceCell::new(),
-            relaxed: OnceCell::new(),
-            generalized: OnceCell::new(),
-            whole: OnceCell::new(),
-            restricted: Default::default(),
-            solved: RefCell::default(),
+            guided_theories: FrozenMap::new(),
+            relaxations: OnceCell::new(),
+            generalizations: OnceCell::new(),
             arithmetic: OnceCell::new(),
             sizes: OnceCell::new(),
-            established: RefCell::default(),
-            failures: RefCell::default(),
             is_watched: false,
         }
+    }
+
+    pub(crate) fn kinds(&self) -> &[ProblemKind] {
+        &self.kinds
     }
 
     /// Returns the totals that are searched in order.
@@ -184,15 +170,18 @@ impl<'s> Problem<'s> {
 
     /// Whether the search of [`Problem::sizes`] counts as a proof, because the model has no other instances.
     pub(crate) fn is_exhaustible(&self) -> bool {
-        let is_wanted = self.tuning.is_unrestricted() && !self.tuning.skips("search/exhaustive");
+        // A derivation could not explain such a proof, whose instances are not the user's.
+        let is_wanted = self.origin.is_none()
+            && self.tuning.is_unrestricted()
+            && !SEARCH_EXHAUSTIVE.is_skipped(self.tuning);
         let is_finite = largest_size(self.subject.architecture()) == Some(*self.sizes().end());
         is_wanted && is_finite && pinning::keeps_all_runs(self.subject)
     }
 
     /// Whether the searches of single instances have to wait for `search`. That gets to all instances of a finite family,
     /// unless they have too many states even for a turn that `is_unlimited`. It also finds the first initial state.
-    pub(crate) fn awaits_search(&self, is_unlimited: bool) -> bool {
-        self.is_exhaustible() && !is_unlimited || self.lacks_start()
+    pub(crate) fn awaits_search(&self, known: &Facts<'_>, is_unlimited: bool) -> bool {
+        self.is_exhaustible() && !is_unlimited || known.lacks_start()
     }
 
     /// Whether a safety property is about the states of components that interact, whatever guards these have. Sets of

@@ -69,14 +69,14 @@ pub(super) fn examine<'a, 's>(
                 let is_doubtful = !matches!(cause, clauses::Obstacle::Effort) && budget.check().is_ok();
                 is_doubtful.then_some(Remedy::ReviewEquation)
             } else {
-                let problem = if claim(position) == Claim::Start { &view().start } else { &view().steps };
+                let problem = if claim(position) == Claim::Start { view().start } else { view().steps };
                 causes = Some(Causes { problem, obstacles });
                 None
             }
         }
 
         CounterGap::Property(obstacles) => {
-            causes = Some(Causes { problem: &view().properties, obstacles });
+            causes = Some(Causes { problem: view().properties, obstacles });
             None
         }
     };
@@ -88,8 +88,8 @@ pub(super) fn examine<'a, 's>(
 
 /// Returns why the clause engine has stopped, if it has no state to show. Its partial model would list every generated count.
 fn impasse(obstacle: &Obstacle) -> Option<&clauses::Obstacle> {
-    let Obstacle::Clauses(found, position) = obstacle else { return None };
-    match &found.outcomes[*position] {
+    let Obstacle::Clauses(gap) = obstacle else { return None };
+    match gap.outcome() {
         Outcome::Unknown(_, Some(Diagnosis::NotInductive(_))) => None,
         Outcome::Unknown(cause, _) => Some(cause),
         Outcome::Proved(_) | Outcome::Violated { .. } => None,

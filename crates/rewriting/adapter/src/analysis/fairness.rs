@@ -9,6 +9,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_strategy::facts::Facts;
 use paramcheck_rewriting_strategy::remarks;
 use paramcheck_rewriting_strategy::task::{Proof, RecurrenceProof, Task};
 use paramcheck_rewriting_strategy::views::Problem;
@@ -36,12 +37,13 @@ pub(crate) fn assumed(goal: &Goal, proof: &Proof) -> Option<Strength> {
 /// Searches for counterexamples under less fairness than the `proof` of `task` assumes.
 pub(crate) fn weaker_levels(
     problem: &Problem<'_>,
+    known: &Facts<'_>,
     task: &Task<'_>,
     proof: &Proof,
     budget: &Budget,
 ) -> WeakerLevels {
     match assumed(task.goal, proof.innermost()) {
-        Some(strength) => remarks::weaker_levels(problem, task, strength, budget),
+        Some(strength) => remarks::weaker_levels(problem, known, task, strength, budget),
         None => WeakerLevels::new(),
     }
 }

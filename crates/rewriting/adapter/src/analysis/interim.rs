@@ -11,8 +11,9 @@ use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_ranking::{Gap, explain};
+use paramcheck_rewriting_strategy::facts::{Facts, FailingSteps};
 use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
-use paramcheck_rewriting_strategy::views::{FailingSteps, Problem};
+use paramcheck_rewriting_strategy::views::Problem;
 
 use super::counters::{self, Causes, ExaminedCounters};
 use super::induction::liveness;
@@ -70,30 +71,31 @@ impl<'c> Diagnoses<'c> {
         Diagnoses { selected, shown: BTreeMap::new() }
     }
 
-    /// Returns the diagnosis of an open task, if it differs from the last one. If the task is not among the `selected`
+    /// Returns the diagnosis of an open task, if it differs from the last one. If the task is not among the selected
     /// ones, it is the premise `fault`.
     pub(crate) fn update<'a, 's, 't>(
         &mut self,
         model: &RewritingModel,
         problem: &'a Problem<'s>,
+        known: &'a Facts<'t>,
         task: &'a Task<'t>,
-        selected: &'a [Task<'t>],
         budget: &Budget,
     ) -> Option<News<'a, 's, 't>> {
         let is_premise = !self.selected.contains(&task.id);
-        let subject = if is_premise { selected.iter().find(|other| other.is_proved())? } else { task };
+        let selected = || self.selected.iter().map(|id| known.task(*id));
+        let subject = if is_premise { selected().find(|other| other.is_proved())? } else { task };
 
         let mut telling = obstacles::telling(model, problem, task).into_iter();
         let diagnosed = telling.find_map(|obstacle| diagnosed(problem, obstacle, budget));
         let finding = diagnosed.as_ref().and_then(|diagnosed| finding(diagnosed.obstacle));
-        let mut failing = problem.failing_steps(task.id, self.selected);
-        if is_premise && selected.iter().any(|other| other.decision.is_none()) {
+        let mut failing = known.failing_steps(task.id, self.selected);
+        if is_premise && selected().any(Task::is_open) {
             // An open property lists them.
             failing.retain(|failing| failing.id == task.id);
         }
 
         let shown = self.shown.entry(task.id).or_default();
-        let stage = stage(task);
+        let stage = stage(task, known.round);
         let is_early = matches!(finding, Some(Finding::Ranking(_))) && stage <= shown.stage;
         if is_early || failing == shown.failing && finding == shown.finding {
             return None;
@@ -108,7 +110,7 @@ impl<'c> Diagnoses<'c> {
                 Obstacle::Ranking(monitor, gap) => {
                     Examined::Ranking { gap: liveness::examine(model, monitor, gap, budget), idle_type: None }
                 }
-                _ => obstacles::examine(model, problem, task, obstacle, budget),
+                _ => obstacles::examine(model, problem, known, task, obstacle, budget),
             });
         }
         Some(news)
@@ -123,9 +125,9 @@ impl<'c> Diagnoses<'c> {
 }
 
 /// Returns a number that grows whenever the gap in a ranking is worth another description.
-fn stage(task: &Task<'_>) -> usize {
-    let reached = RANKING_ROUNDS.iter().filter(|round| **round <= task.round).count();
-    let have_provers_ended = reached > 0 && !task.is_cut_short;
+fn stage(task: &Task<'_>, current_round: usize) -> usize {
+    let reached = RANKING_ROUNDS.iter().filter(|round| **round <= current_round).count();
+    let have_provers_ended = reached > 0 && !task.is_cut_short();
     if have_provers_ended { RANKING_ROUNDS.len() + 1 } else { reached }
 }
 
@@ -147,7 +149,7 @@ fn diagnosed<'a, 's>(
 
 fn finding(obstacle: &Obstacle) -> Option<Finding> {
     match obstacle {
-        Obstacle::Clauses(outcomes, position) => match outcomes.best_diagnosis(*position)? {
+        Obstacle::Clauses(gap) => match gap.diagnosis()? {
             Diagnosis::NotInductive(found) => Some(Finding::State(found.property, found.state.clone())),
             Diagnosis::NoSmallDeadlock => Some(Finding::NoSmallDeadlock),
             Diagnosis::GaveUp(_) => None,

@@ -6,11 +6,12 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_rewriting_clauses::Outcomes;
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_smt::{self as smt};
+use paramcheck_rewriting_strategy::facts::Facts;
+use paramcheck_rewriting_strategy::task::ClauseGap;
 use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
 use paramcheck_rewriting_strategy::views::counters::needs_reduction;
 use paramcheck_rewriting_strategy::views::{Problem, TheoryView, smt_properties};
@@ -31,9 +32,7 @@ pub(crate) enum Examined<'a, 's> {
     Smt(ExaminedSmt<'a>),
     Clauses {
         theory: &'a TheoryView<'s>,
-        outcomes: &'a Outcomes,
-        /// The position of the property among the claims of the theory.
-        position: usize,
+        gap: &'a ClauseGap,
         /// The counterexample to induction, unless there is none or it could not be examined.
         state: Option<ExaminedState>,
     },
@@ -86,6 +85,7 @@ impl Examined<'_, '_> {
 pub(super) fn examine<'a, 's>(
     model: &RewritingModel,
     problem: &'a Problem<'s>,
+    known: &Facts<'_>,
     task: &Task<'_>,
     obstacle: &'a Obstacle,
     budget: &Budget,
@@ -95,26 +95,28 @@ pub(super) fn examine<'a, 's>(
             let (counters, found) = counters::examine(problem, gap, budget);
             let mut causes = Vec::new();
             if let Some(Causes { problem, obstacles }) = found {
-                causes
-                    .extend(obstacles.iter().map(|obstacle| examine(model, problem, task, obstacle, budget)));
+                causes.extend(
+                    obstacles.iter().map(|obstacle| examine(model, problem, known, task, obstacle, budget)),
+                );
             }
             Examined::Counters { counters, causes }
         }
 
-        Obstacle::Smt(gap) => Examined::Smt(of_z3(model, gap, problem.outdated_solver(), budget)),
+        Obstacle::Smt(gap) => Examined::Smt(of_z3(model, gap, known.outdated_solver(), budget)),
 
-        Obstacle::Clauses(outcomes, position) => {
+        Obstacle::Clauses(gap) => {
             let Some(theory) = problem.translated() else { unreachable!("the clause engine has run") };
+            let translation = &theory.translation;
+            let claims = theory.select(&gap.wanted).claims;
             let mut state = None;
-            if let Some(Diagnosis::NotInductive(found)) = outcomes.best_diagnosis(*position) {
-                let TheoryView { translation, claims, .. } = theory;
+            if let Some(Diagnosis::NotInductive(found)) = gap.diagnosis() {
                 let invariants = claims.iter().map(|claim| claim.property.source).collect_vec();
                 let goal = invariants[found.property];
                 let budget = &budget.for_evidence();
                 state =
                     induction::counterexample(model, translation.protocol, &invariants, goal, found, budget);
             }
-            Examined::Clauses { theory, outcomes, position: *position, state }
+            Examined::Clauses { theory, gap, state }
         }
 
         Obstacle::Ranking(monitor, gap) => {
@@ -132,7 +134,7 @@ pub(super) fn examine<'a, 's>(
             let circumstances = Circumstances {
                 allows_clauses: problem.tuning.uses_clauses(),
                 has_theory: problem.translated().is_some(),
-                is_stopped: task.is_cut_short || budget.check().is_err(),
+                is_stopped: task.is_cut_short() || budget.check().is_err(),
             };
             Examined::Other(obstacle, circumstances)
         }
@@ -209,6 +211,6 @@ pub(super) fn telling<'t>(
 }
 
 fn excludes_small_deadlocks(obstacle: &&Obstacle) -> bool {
-    let Obstacle::Clauses(found, position) = obstacle else { return false };
-    matches!(found.best_diagnosis(*position), Some(Diagnosis::NoSmallDeadlock))
+    let Obstacle::Clauses(gap) = obstacle else { return false };
+    matches!(gap.diagnosis(), Some(Diagnosis::NoSmallDeadlock))
 }

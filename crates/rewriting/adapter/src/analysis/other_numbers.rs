@@ -10,7 +10,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::Settings;
 use paramcheck_rewriting_rules::lower::Constants;
 use paramcheck_rewriting_strategy::Tuning;
-use paramcheck_rewriting_strategy::schedule::method_names;
+use paramcheck_rewriting_strategy::table::{MethodId, method_names};
 use paramcheck_rewriting_strategy::task::Task;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_text::source::SourceFile;
@@ -19,7 +19,7 @@ use crate::further::{self, Answer, Methods};
 use crate::model::RewritingModel;
 
 /// The methods that confirm a counterexample with other constants.
-const SEARCHES: [&str; 2] = ["search", "clocks"];
+const SEARCHES: [MethodId; 2] = [MethodId::Search, MethodId::Clocks];
 
 /// The values with which a property is violated.
 pub(crate) enum OtherNumbers<'a> {
@@ -79,7 +79,7 @@ fn is_violated(
     let id = changed.find(&task.property.name)?;
 
     let mut skipped = method_names();
-    skipped.retain(|name| !SEARCHES.contains(&name.as_str()));
+    skipped.retain(|name| SEARCHES.iter().all(|search| search.name() != name));
     let methods = Methods::Bare(Box::new(Tuning { skipped, uses_all_time: false, ..tuning.clone() }));
     let findings = further::check(&changed, &[id], methods, budget).ok()?;
     Some(findings[0].answer == Answer::Violated)

@@ -13,8 +13,9 @@ use paramcheck_interface::{PropertyId, Reason, Unknown};
 use paramcheck_rewriting_lemmas::inference::Cap;
 use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_strategy::facts::{Facts, FailingSteps};
 use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
-use paramcheck_rewriting_strategy::views::{FailingSteps, Problem};
+use paramcheck_rewriting_strategy::views::Problem;
 use paramcheck_rewriting_translation::theory::Approximations;
 use paramcheck_rewriting_unfolding::enumerate::nearest_sizes;
 
@@ -75,6 +76,7 @@ pub(crate) enum NextInstances {
 pub(crate) fn examine<'a, 's>(
     model: &RewritingModel,
     problem: &'a Problem<'s>,
+    known: &Facts<'_>,
     task: &'a Task<'_>,
     selected: &[PropertyId],
     budget: &Budget,
@@ -82,13 +84,13 @@ pub(crate) fn examine<'a, 's>(
     let mut undecided = Undecided {
         why: task.why(budget),
         is_stopped: budget.check().is_err(),
-        faulty: if model.is_fault(task.property) { None } else { problem.seen.borrow().faulty.clone() },
-        lacks_start: problem.lacks_start(),
+        faulty: if model.is_fault(task.property) { None } else { known.seen().faulty.clone() },
+        lacks_start: known.lacks_start(),
         covered: *problem.sizes().start()..=task.explored.up_to_size,
         diagnosis: None,
     };
     if !undecided.is_due_to_fault() && !undecided.lacks_start {
-        undecided.diagnosis = Some(diagnose(model, problem, task, selected, budget));
+        undecided.diagnosis = Some(diagnose(model, problem, known, task, selected, budget));
     }
     undecided
 }
@@ -96,6 +98,7 @@ pub(crate) fn examine<'a, 's>(
 fn diagnose<'a, 's>(
     model: &RewritingModel,
     problem: &'a Problem<'s>,
+    known: &Facts<'_>,
     task: &'a Task<'_>,
     selected: &[PropertyId],
     budget: &Budget,
@@ -109,18 +112,18 @@ fn diagnose<'a, 's>(
     };
     let obstacles = telling
         .into_iter()
-        .map(|obstacle| obstacles::examine(model, problem, task, obstacle, budget))
+        .map(|obstacle| obstacles::examine(model, problem, known, task, obstacle, budget))
         .collect_vec();
     let has_open_obligation = matches!(task.smt_gap(), Some(SmtGap::Open(..)));
-    let inference_caps = if has_open_obligation { problem.inference_caps() } else { BTreeSet::new() };
+    let inference_caps = if has_open_obligation { known.inference_caps() } else { BTreeSet::new() };
 
     // The steps of other invariants are of interest only if a missing lemma or a hard step is the obstacle.
-    let mut failing_steps = problem.failing_steps(task.id, selected);
+    let mut failing_steps = known.failing_steps(task.id, selected);
     if !obstacles.iter().any(Examined::has_counterexample_to_induction) {
         failing_steps.retain(|failing| failing.id == task.id || !failing.undecided.is_empty());
     }
 
-    let next = next_instances(model, problem, task, budget);
+    let next = next_instances(model, problem, known, task, budget);
     let other_numbers = other_numbers::find(model, problem.tuning, task, budget);
     Diagnosis {
         largest_cleared,
@@ -136,11 +139,12 @@ fn diagnose<'a, 's>(
 fn next_instances(
     model: &RewritingModel,
     problem: &Problem<'_>,
+    known: &Facts<'_>,
     task: &Task<'_>,
     budget: &Budget,
 ) -> Option<NextInstances> {
     // A check of selected sizes needs all values of the parameters.
-    let has_all_values = problem.seen.borrow().starts.pinned.is_empty()
+    let has_all_values = known.seen().starts.pinned.is_empty()
         && !matches!(model.protocol.parameters.pinned, Pinned::Unread(_));
     let has_searched = task.gap.is_some() || task.explored.up_to_size > 0;
     if !has_all_values || !has_searched {
@@ -148,11 +152,11 @@ fn next_instances(
     }
 
     let system = &model.core.system;
-    let smallest = problem.seen.borrow().starts.smallest_nonvacuous.unwrap_or(*problem.sizes().start());
+    let smallest = known.seen().starts.smallest_nonvacuous.unwrap_or(*problem.sizes().start());
     let explored = task.explored.up_to_size.max(smallest.saturating_sub(1));
     let size = nearest_sizes(system, explored, MAX_GAP, budget).ok()?.1?;
     if !system.bounded.is_empty() || sizes::per_type(system, size + 1).is_none() {
-        return problem.next_instance(task).map(NextInstances::Like);
+        return problem.next_instance(task, known).map(NextInstances::Like);
     }
 
     // The clause engine has said what to do, and one more component hardly ever helps then.

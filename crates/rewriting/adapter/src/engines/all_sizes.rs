@@ -15,6 +15,7 @@ use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Inclusion, Proper
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_search::pinning;
+use paramcheck_rewriting_strategy::facts::Facts;
 use paramcheck_rewriting_strategy::schedule::solve;
 use paramcheck_rewriting_strategy::task::Task;
 use paramcheck_rewriting_strategy::views::{Problem, Storage};
@@ -82,20 +83,18 @@ impl Engine for AllSizes<'_> {
             sent: BTreeSet::new(),
             held: BTreeMap::new(),
         };
-        let solved = solve(&problem, properties, premise, budget, &mut |tasks, position| {
-            let task = &tasks[position];
-            let selected = &tasks[..properties.len()];
-            if task.decision.is_some() { run.decided(task, selected) } else { run.still_open(task, selected) }
+        let solved = solve(&problem, properties, premise, budget, &mut |known, id| {
+            let task = known.task(id);
+            if task.is_open() { run.still_open(known, task) } else { run.decided(known, task) }
         });
 
-        let tasks = solved.map_err(|invalid| model.failure(invalid))?;
-        let (selected, premise) = tasks.split_at(properties.len());
-        if let [fault] = premise
-            && selected.iter().any(Task::is_proved)
+        let known = &solved.map_err(|invalid| model.failure(invalid))?;
+        if let Some(fault) = premise
+            && properties.iter().any(|id| known.task(*id).is_proved())
         {
-            run.send_premise(fault)?;
+            run.send_premise(known, known.task(fault))?;
         }
-        run.finish(selected, purpose)
+        run.finish(known, purpose)
     }
 }
 
@@ -113,16 +112,16 @@ struct Run<'a, 's> {
 
 impl Run<'_, '_> {
     /// Sends an interim result for an open task, if its diagnosis has changed.
-    fn still_open(&mut self, task: &Task<'_>, selected: &[Task<'_>]) {
+    fn still_open<'t>(&mut self, known: &Facts<'t>, task: &Task<'t>) {
         let Describer { model, problem, budget, .. } = self.describer;
-        if let Some(news) = self.diagnoses.update(model, problem, task, selected, budget) {
+        if let Some(news) = self.diagnoses.update(model, problem, known, task, budget) {
             (self.send)(Event::Interim(news.subject.id, interim::result(model, task, &news)));
         }
     }
 
     /// Sends the result of a task that has just been decided, or holds it.
-    fn decided(&mut self, task: &Task<'_>, selected: &[Task<'_>]) {
-        let Describer { model, problem, selected: ids, .. } = self.describer;
+    fn decided(&mut self, known: &Facts<'_>, task: &Task<'_>) {
+        let Describer { model, selected: ids, .. } = self.describer;
         if self.sent.contains(&task.id) || self.held.contains_key(&task.id) {
             return;
         }
@@ -130,21 +129,21 @@ impl Run<'_, '_> {
             (self.send)(Event::Interim(task.id, interim::empty(model, task)));
         }
 
-        let described = self.describer.result(task);
+        let described = self.describer.result(known, task);
         let elapsed = self.begin.elapsed();
         let result = described.map(|result| CheckResult { elapsed, ..result });
 
         // Another result must remain to carry the warnings of later turns. And a proof may still get its initial state.
         let remains =
             |other: &Task<'_>| other.decision.is_none() && other.property.inclusion != Inclusion::IfViolated;
-        let may_be_shown = selected.iter().any(remains) && !problem.lacks_start();
+        let may_be_shown = ids.iter().any(|id| remains(known.task(*id))) && !known.lacks_start();
         match result {
             Ok(mut result) if ids.contains(&task.id) && (may_be_shown || !task.is_proved()) => {
                 if task.is_proved() {
-                    result.warnings.extend(vacuous_instance(model, &problem.seen.borrow().starts));
+                    result.warnings.extend(vacuous_instance(model, &known.seen().starts));
                 }
                 self.sent.insert(task.id);
-                (self.send)(Event::Result(task.id, Ok(self.describer.provisional(task, result))));
+                (self.send)(Event::Result(task.id, Ok(self.describer.provisional(known, task, result))));
                 if may_be_shown {
                     (self.send)(Event::Show(task.id));
                 }
@@ -153,7 +152,7 @@ impl Run<'_, '_> {
                 if let Ok(fault) = &result
                     && model.is_fault(task.property)
                 {
-                    (self.send)(Event::Fault(self.describer.provisional(task, fault.clone())));
+                    (self.send)(Event::Fault(self.describer.provisional(known, task, fault.clone())));
                 }
                 self.held.insert(task.id, result);
             }
@@ -161,33 +160,38 @@ impl Run<'_, '_> {
     }
 
     /// Sends the outcome of `fault`, which is not selected, unless that has been done.
-    fn send_premise(&mut self, fault: &Task<'_>) -> Result<(), Bug> {
+    fn send_premise(&mut self, known: &Facts<'_>, fault: &Task<'_>) -> Result<(), Bug> {
         if let Some(held) = self.held.remove(&fault.id) {
             return held.map(drop);
         }
-        (self.send)(Event::Fault(self.describer.provisional(fault, self.describer.result(fault)?)));
+        (self.send)(Event::Fault(self.describer.provisional(
+            known,
+            fault,
+            self.describer.result(known, fault)?,
+        )));
         Ok(())
     }
 
     /// Sends the warnings and the remaining results, after the last turn.
-    fn finish(mut self, selected: &[Task<'_>], purpose: Purpose) -> Result<(), Failure> {
+    fn finish(mut self, known: &Facts<'_>, purpose: Purpose) -> Result<(), Failure> {
         let Describer { model, problem, .. } = self.describer;
-        let is_covered = problem.seen.borrow().starts.are_all_searched
-            || selected.iter().any(|task| exhaustive(task).is_some());
-        if problem.lacks_start() && is_covered {
+        let selected: Vec<_> = self.describer.selected.iter().map(|id| known.task(*id)).collect();
+        let is_covered =
+            known.seen().starts.are_all_searched || selected.iter().any(|task| exhaustive(task).is_some());
+        if known.lacks_start() && is_covered {
             return Err(model.no_initial_state(&sizes::of_range(&model.core.system, &problem.sizes())));
         }
         if purpose == Purpose::Report {
-            (self.send)(Event::Warnings(self.describer.warnings(selected)));
+            (self.send)(Event::Warnings(self.describer.warnings(known)));
         }
 
         // A conclusion may take the remaining time, so all results are described first.
         let mut results = Vec::new();
         for task in selected.iter().filter(|task| !self.sent.contains(&task.id)) {
-            let result = self.held.remove(&task.id).unwrap_or_else(|| self.describer.result(task));
+            let result = self.held.remove(&task.id).unwrap_or_else(|| self.describer.result(known, task));
             let elapsed = self.begin.elapsed();
-            let provisional =
-                result.map(|result| self.describer.provisional(task, CheckResult { elapsed, ..result }));
+            let provisional = result
+                .map(|result| self.describer.provisional(known, task, CheckResult { elapsed, ..result }));
             results.push(Event::Result(task.id, provisional));
         }
         results.into_iter().for_each(self.send);

@@ -4,10 +4,11 @@ use itertools::Itertools;
 use paramcheck_interface::{CheckResult, Detail};
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::Printer;
-use paramcheck_rewriting_clauses::{Obstacle, Outcome, Outcomes, Refusal};
+use paramcheck_rewriting_clauses::{Obstacle, Outcome, Refusal};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::StepId;
+use paramcheck_rewriting_strategy::task::ClauseGap;
 use paramcheck_rewriting_strategy::views::TheoryView;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
@@ -34,17 +35,19 @@ fn reason_text(model: &RewritingModel, reason: &NoTheory) -> String {
     }
 }
 
-/// Adds to `result` what has stopped the proof of the claim at `position`, and what the user can do. `state` is the
+/// Adds to `result` what has stopped the proof of a claim, and what the user can do. `state` is the
 /// counterexample to induction, if it has been examined.
 pub(crate) fn add_obstacle(
     model: &RewritingModel,
-    TheoryView { translation, claims, .. }: &TheoryView<'_>,
-    found: &Outcomes,
-    position: usize,
+    theory: &TheoryView<'_>,
+    gap: &ClauseGap,
     state: Option<&ExaminedState>,
     result: &mut CheckResult,
 ) {
-    let Outcome::Unknown(obstacle, _) = &found.outcomes[position] else { unreachable!("the claim is open") };
+    let translation = &theory.translation;
+    let claims = &theory.select(&gap.wanted).claims;
+    let ClauseGap { outcomes: ref found, position, .. } = *gap;
+    let Outcome::Unknown(obstacle, _) = gap.outcome() else { unreachable!("the claim is open") };
     let printer = Printer::new(translation, &found.theory);
     let CheckResult { remarks, details, advice, .. } = result;
 

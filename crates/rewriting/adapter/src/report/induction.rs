@@ -11,7 +11,7 @@ use paramcheck_driver::text::detail_row;
 use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
 use paramcheck_rewriting_logic::theory::Meaning;
-use paramcheck_rewriting_strategy::views::FailingSteps;
+use paramcheck_rewriting_strategy::facts::FailingSteps;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::Translation;

@@ -43,8 +43,8 @@ pub(super) fn add(
             }
         }
         Examined::Smt(gap) => smt::add_gap(model, gap, result),
-        Examined::Clauses { theory, outcomes, position, state } => {
-            clauses::add_obstacle(model, theory, outcomes, *position, state.as_ref(), result);
+        Examined::Clauses { theory, gap, state } => {
+            clauses::add_obstacle(model, theory, gap, state.as_ref(), result);
         }
         Examined::Ranking { gap, idle_type } => {
             liveness::add_gap(model, gap, result);

@@ -80,7 +80,7 @@ pub enum Run {
 
 impl Run {
     /// Returns the number of steps, with one round of a cycle.
-    pub fn len(&self) -> usize {
+    pub fn length(&self) -> usize {
         match self {
             Run::Steps(run) | Run::Lasso(Refutation { lasso: Lasso { run, .. }, .. }) => run.steps.len(),
         }

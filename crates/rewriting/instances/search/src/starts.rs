@@ -31,7 +31,7 @@ const TOTAL_WORK: u64 = 100_000;
 const TRIED_PER_SIZE: usize = 64;
 
 /// A record of which searched instances have an initial state.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Starts {
     /// For each size, the first instance without an initial state, apart from those that the assumptions exclude.
     pub vacuous: BTreeMap<usize, RewritingTree>,
@@ -51,6 +51,20 @@ pub struct Starts {
 }
 
 impl Starts {
+    /// Adds the record of another search, which may repeat some instances.
+    pub(crate) fn merge(&mut self, other: Starts) {
+        for (size, tree) in other.vacuous {
+            self.vacuous.entry(size).or_insert(tree);
+        }
+        self.by_sizes.merge(other.by_sizes);
+        self.smallest_nonvacuous =
+            self.smallest_nonvacuous.into_iter().chain(other.smallest_nonvacuous).min();
+        self.pinned.extend(other.pinned);
+        self.are_all_searched |= other.are_all_searched;
+        self.is_sought |= other.is_sought;
+        self.start = self.start.take().or(other.start);
+    }
+
     /// Records an instance whose initial states have been enumerated. Instances may be repeated.
     pub fn record(&mut self, protocol: &Protocol, encoded: &Encoded<'_>) {
         let pinned = encoded.system().map(|(instance, _)| lacking_values(instance)).unwrap_or_default();

@@ -172,7 +172,7 @@ impl Tally {
 }
 
 /// The facts about a model that searches collect in passing.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Observations {
     /// The initial states.
     pub starts: Starts,
@@ -187,6 +187,21 @@ pub struct Observations {
 }
 
 impl Observations {
+    /// Adds the observations of another search, which may repeat some.
+    pub fn merge(&mut self, other: Observations) {
+        self.starts.merge(other.starts);
+        self.enabled.extend(other.enabled);
+        for (action, sizes) in other.enabling_sizes {
+            self.enabling_sizes.entry(action).or_default().extend(sizes);
+        }
+        self.faulty = self.faulty.take().or(other.faulty);
+        for (counts, why) in other.ungrounded {
+            if self.ungrounded.iter().all(|(known, _)| *known != counts) {
+                self.ungrounded.push((counts, why));
+            }
+        }
+    }
+
     /// Returns the reason why grounding has failed for `net`, or for an instance with no more components of any type.
     pub fn grounding_failure(&self, subject: Subject<'_>, net: &Net) -> Option<&Unknown> {
         let counts = counts_of(subject.architecture(), net.tree());

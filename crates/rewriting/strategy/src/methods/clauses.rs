@@ -4,7 +4,7 @@ mod export;
 pub mod prover;
 
 use std::collections::{BTreeSet, VecDeque};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Phase, Stop};
@@ -25,34 +25,39 @@ use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_temporal::system::End;
 
 use self::prover::{ClauseProver, Searched, proved_claims, stated_lemmas};
-use crate::methods::{JointMethod, Turn};
-use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
+use crate::facts::{Draft, Fact, Facts, SurveyedStep};
+use crate::methods::JointMethod;
+use crate::table::parts::CLAUSES_ORDERS;
+use crate::task::{ClauseGap, Decision, Obstacle, Proof, Record, Target};
 use crate::tuning::rounds::{DEADLOCK_DIAGNOSIS_ROUND, SECOND_DIAGNOSIS_ROUND};
+use crate::turn::{Attempt, Ending, Turn, require};
 use crate::views::counters::needs_reduction;
-use crate::views::{Problem, SurveyedStep, TheoryView};
+use crate::views::theory::Selection;
+use crate::views::{Problem, TheoryView};
 use crate::work::with_part;
 use crate::{ClauseProof, Proved};
 
 /// Starts the searches on the theory of the model, and on those with hints or with an order from history.
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let mut searches: Option<Searches<'p, 's>> = None;
     let mut numbers = unused_numbers(problem.subject.properties.iter().map(|property| &*property.name));
-    Box::new(move |tasks, due, turn| {
+    Box::new(move |due, draft, turn| {
         require(problem.tuning.uses_clauses() && !needs_reduction(problem.subject.protocol))?;
 
-        // A lemma that `sets` has asked for since the last turn needs the attempts that have already ended.
-        let wanted = due.iter().map(|position| tasks[*position].id).collect_vec();
+        // A property that was not needed in the last turn needs the attempts that have already ended.
+        let wanted = ids(due);
         searches.take_if(|searches| wanted.iter().any(|id| !searches.wanted.contains(id)));
         let current = match &mut searches {
             Some(current) => current,
             none => none.insert(Searches::new(problem, &wanted, turn.budget)?),
         };
+        current.wanted = wanted.into_iter().collect();
         if let Some(plain) = &mut current.plain
-            && plain.survey_early(tasks, due, turn)
+            && plain.survey_early(due, draft, turn)
         {
             return Err(Ending::Diagnosed);
         }
-        let attempts = current.resume(tasks, due, turn, &mut numbers);
+        let attempts = current.resume(due, draft, turn, &mut numbers);
 
         // The methods that follow run further engines, which need the memory.
         if turn.is_last() && !problem.tuning.is_lifted() {
@@ -62,13 +67,17 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     })
 }
 
+fn ids(targets: &[Target<'_>]) -> Vec<PropertyId> {
+    targets.iter().map(|target| target.id).collect()
+}
+
 /// The numbers for the names of printed clauses.
 type Numbers = std::ops::RangeFrom<usize>;
 
 /// The searches for all safety properties.
 struct Searches<'p, 's> {
     problem: &'p Problem<'s>,
-    /// The properties that were open when the searches began.
+    /// The properties of the last turn.
     wanted: BTreeSet<PropertyId>,
     /// The search on the model itself, until it is exhausted.
     plain: Option<Search<'p, 's>>,
@@ -80,32 +89,32 @@ struct Searches<'p, 's> {
 
 impl<'p, 's> Searches<'p, 's> {
     fn new(problem: &'p Problem<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
-        let plain = Search::new(problem, problem.theory(wanted, budget)?, wanted);
+        let plain = Search::new(problem, problem.theory(budget)?, wanted);
         let hinted = problem.theories_with_sets(wanted, budget)?;
         Ok(Searches {
             problem,
             wanted: wanted.iter().copied().collect(),
             plain: Some(plain),
             guided: hinted.iter().map(|view| Search::new(problem, view, wanted)).collect(),
-            lacks_orders: !problem.tuning.skips("clauses/orders") && !problem.tuning.has_conjectures,
+            lacks_orders: !CLAUSES_ORDERS.is_skipped(problem.tuning) && !problem.tuning.has_conjectures,
         })
     }
 
     fn resume(
         &mut self,
-        tasks: &mut [Task<'_>],
-        due: &[usize],
+        due: &[Target<'_>],
+        draft: &mut Draft<'_>,
         turn: &Turn<'_>,
         numbers: &mut Numbers,
     ) -> Result<Vec<Attempt>, Ending> {
         let mut attempts = vec![Err(Ending::Exhausted); due.len()];
         if turn.is_last() {
-            self.add_orders(tasks, due, turn.budget);
+            self.add_orders(due, turn.budget);
         }
         if let Some(plain) = &mut self.plain {
             let parts = if self.guided.is_empty() { 1 } else { 2 };
             attempts = with_part(turn.budget, parts, |budget| {
-                plain.resume(tasks, due, &Turn { budget, ..*turn }, numbers)
+                plain.resume(due, draft, &Turn { budget, ..*turn }, numbers)
             })?;
             self.plain.take_if(|plain| plain.prover.is_exhausted());
         }
@@ -115,16 +124,15 @@ impl<'p, 's> Searches<'p, 's> {
                 .iter()
                 .positions(|attempt| matches!(attempt, Err(Ending::Paused | Ending::Exhausted)))
                 .collect_vec();
-            let positions = open.iter().map(|index| due[*index]).collect_vec();
+            let targets = open.iter().map(|index| due[*index]).collect_vec();
             if open.is_empty() {
                 return Ok(attempts);
             } else if self.plain.is_none() {
-                self.add_orders(tasks, &positions, turn.budget);
+                self.add_orders(&targets, turn.budget);
             }
 
             let Some(guided) = self.guided.front_mut() else { break };
-            for (index, attempt) in open.into_iter().zip_eq(guided.resume(tasks, &positions, turn, numbers)?)
-            {
+            for (index, attempt) in open.into_iter().zip_eq(guided.resume(&targets, draft, turn, numbers)?) {
                 if matches!(attempt, Ok(_) | Err(Ending::Bug(_))) {
                     attempts[index] = attempt;
                 }
@@ -143,9 +151,9 @@ impl<'p, 's> Searches<'p, 's> {
         Ok(attempts)
     }
 
-    /// Adds the searches with orders from history for the tasks at these `positions`, unless `budget` ends first.
-    fn add_orders(&mut self, tasks: &[Task<'_>], positions: &[usize], budget: &Budget) {
-        let wanted = positions.iter().map(|position| tasks[*position].id).collect_vec();
+    /// Adds the searches with orders from history for some properties, unless `budget` ends first.
+    fn add_orders(&mut self, targets: &[Target<'_>], budget: &Budget) {
+        let wanted = ids(targets);
         if self.lacks_orders
             && let Ok(views) = self.problem.theories_with_orders(&wanted, budget)
         {
@@ -159,6 +167,9 @@ impl<'p, 's> Searches<'p, 's> {
 struct Search<'p, 's> {
     problem: &'p Problem<'s>,
     view: &'p TheoryView<'s>,
+    /// The properties that were open when it began, and the claims for them.
+    wanted: Arc<[PropertyId]>,
+    selection: Selection<'s>,
     prover: ClauseProver<'p>,
     /// The positions of the claims whose decision the prover knows.
     decided: BTreeSet<usize>,
@@ -176,24 +187,36 @@ impl<'p, 's> Search<'p, 's> {
         let max_work = problem.tuning.has_conjectures.then(|| problem.tuning.budget.work.left());
         let options =
             clauses::Options { seed: problem.tuning.seed, skipped, depth, max_work, ..Default::default() };
-        let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
-        for claim in wanted.iter().flat_map(|id| view.position(*id)) {
-            prover.want(claim);
+        let selection = view.select(wanted);
+        let prover = ClauseProver::new(&view.translation, &view.skeleton, &selection.claims, options);
+        Search {
+            problem,
+            view,
+            wanted: wanted.into(),
+            selection,
+            prover,
+            decided: BTreeSet::new(),
+            logged: Vec::new(),
+            has_begun: false,
         }
-
-        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new(), has_begun: false }
     }
 
     /// Tells the prover about the claims that are no longer wanted.
-    fn withdraw_decided(&mut self, tasks: &[Task<'_>], due: &[usize]) {
-        for (position, task) in tasks.iter().enumerate() {
-            if let Ok(claim) = self.view.position(task.id)
-                && due.binary_search(&position).is_err()
+    fn withdraw_decided(&mut self, due: &[Target<'_>], known: &Facts<'_>) {
+        let due: BTreeSet<_> = due.iter().map(|target| target.id).collect();
+        for task in known.tasks() {
+            if let Ok(claim) = self.selection.position(task.id)
+                && !due.contains(&task.id)
                 && self.decided.insert(claim)
             {
-                self.prover.withdraw(claim, matches!(task.decision, None | Some(Ok(Decision::Proved(_)))));
+                self.prover.withdraw(claim, task.is_open() || task.is_proved());
             }
         }
+    }
+
+    /// Returns the obstacle for the claim at `position`.
+    fn obstacle(&self, outcomes: &Arc<Outcomes>, position: usize) -> Obstacle {
+        Obstacle::Clauses(ClauseGap { wanted: self.wanted.clone(), outcomes: outcomes.clone(), position })
     }
 
     /// Whether a diagnosis is worth its time before the final one. A time limit may end the check before that.
@@ -202,20 +225,20 @@ impl<'p, 's> Search<'p, 's> {
     }
 
     /// Surveys the invariants before any long attempt at them. Returns whether there is a diagnosis to show.
-    fn survey_early(&mut self, tasks: &mut [Task<'_>], due: &[usize], turn: &Turn<'_>) -> bool {
+    fn survey_early(&mut self, due: &[Target<'_>], draft: &mut Draft<'_>, turn: &Turn<'_>) -> bool {
         // Without any work, the turn would not begin.
         if self.has_begun || !self.is_preview_wanted(turn) || turn.budget.work.left() < 2 {
             return false;
         }
-        self.withdraw_decided(tasks, due);
+        self.withdraw_decided(due, draft);
         turn.budget.progress.enter(Phase::Proving);
         let Some(outcomes) = self.prover.survey_early(turn.budget) else { return false };
 
-        self.note_steps(&outcomes);
-        let outcomes = Rc::new(outcomes);
-        for &position in due {
-            if let Ok(claim) = self.view.position(tasks[position].id) {
-                tasks[position].note(Obstacle::Clauses(outcomes.clone(), claim));
+        self.note_steps(&outcomes, draft);
+        let outcomes = Arc::new(outcomes);
+        for target in due {
+            if let Ok(claim) = self.selection.position(target.id) {
+                draft.note(target.id, self.obstacle(&outcomes, claim));
             }
         }
         true
@@ -223,37 +246,33 @@ impl<'p, 's> Search<'p, 's> {
 
     fn resume(
         &mut self,
-        tasks: &mut [Task<'_>],
-        due: &[usize],
+        due: &[Target<'_>],
+        draft: &mut Draft<'_>,
         turn: &Turn<'_>,
         numbers: &mut Numbers,
     ) -> Result<Vec<Attempt>, Ending> {
-        self.withdraw_decided(tasks, due);
+        self.withdraw_decided(due, draft);
         turn.budget.progress.enter(Phase::Proving);
         let needs_diagnosis = self.view.guide.is_none() && !self.problem.tuning.has_conjectures;
         let searched = if needs_diagnosis {
-            self.advance_and_diagnose(turn)?
+            self.advance_and_diagnose(draft, turn)?
         } else {
             self.prover.advance(turn.budget)?
         };
-        self.problem.seen.borrow_mut().enabled.extend(&searched.outcomes.enabled);
+        draft.observations().enabled.extend(&searched.outcomes.enabled);
 
         let Searched { outcomes, mut certificates } = searched;
-        let outcomes = Rc::new(outcomes);
+        let outcomes = Arc::new(outcomes);
         let mut attempts = Vec::new();
-        for &position in due {
-            let task = &mut tasks[position];
-            let claim = self.view.position(task.id);
-            attempts.push(claim.and_then(|claim| {
-                self.conclude(task, claim, &outcomes, certificates[claim].take(), turn, numbers)
-            }));
+        for &target in due {
+            attempts.push(self.conclude(target, &outcomes, &mut certificates, draft, turn, numbers));
         }
         self.logged.clone_from(&outcomes.attempts);
         Ok(attempts)
     }
 
     /// Takes a turn, and looks for the reasons why claims are still open.
-    fn advance_and_diagnose(&mut self, turn: &Turn<'_>) -> Result<Searched, Bug> {
+    fn advance_and_diagnose(&mut self, draft: &mut Draft<'_>, turn: &Turn<'_>) -> Result<Searched, Bug> {
         let mut searched = if std::mem::replace(&mut self.has_begun, true) {
             self.prover.advance(turn.budget)?
         } else {
@@ -262,7 +281,7 @@ impl<'p, 's> Search<'p, 's> {
         let is_final = turn.is_last() || self.prover.is_exhausted();
         let is_second = turn.round == SECOND_DIAGNOSIS_ROUND;
 
-        let mut claims = self.view.claims.iter().zip_eq(&searched.outcomes.outcomes);
+        let mut claims = self.selection.claims.iter().zip_eq(&searched.outcomes.outcomes);
         let has_open_deadlock = claims.any(|(claim, outcome)| {
             claim.property.goal.is_deadlock && matches!(outcome, Outcome::Unknown(..))
         });
@@ -278,53 +297,57 @@ impl<'p, 's> Search<'p, 's> {
         if is_second || is_final {
             searched = self.prover.survey(turn.budget)?;
         }
-        self.note_steps(&searched.outcomes);
+        self.note_steps(&searched.outcomes, draft);
         Ok(searched)
     }
 
-    /// Records the failing steps in the problem, and the properties whose steps no longer matter.
-    fn note_steps(&self, outcomes: &Outcomes) {
-        let name = |claim: usize| self.view.claims[claim].name;
+    /// Records the failing steps, and the properties whose steps no longer matter.
+    fn note_steps(&self, outcomes: &Outcomes, draft: &mut Draft<'_>) {
+        let name = |claim: usize| self.selection.claims[claim].name;
         let protocol = self.view.translation.protocol;
         for (claim, outcome) in outcomes.outcomes.iter().enumerate() {
             match outcome {
                 Outcome::Unknown(_, Some(Diagnosis::NotInductive(found)))
                     if let Some(step) = found.step_name(protocol) =>
                 {
-                    self.problem.note_not_preserved(name(found.property), &step);
+                    draft.note_not_preserved(name(found.property), &step);
                 }
                 Outcome::Unknown(..) => {}
-                Outcome::Violated { .. } => self.problem.note_decided(name(claim)),
+                Outcome::Violated { .. } => draft.note_settled(name(claim)),
                 Outcome::Proved(proof) => {
-                    for proved in proved_claims(proof, &self.view.claims) {
-                        self.problem.note_decided(&proved);
+                    for proved in proved_claims(proof, &self.selection.claims) {
+                        draft.note_settled(&proved);
                     }
                 }
             }
         }
 
-        let mut steps = Vec::new();
+        let mut surveyed = Vec::new();
+        let mut add = |claim: usize, step: String, fails: bool| {
+            let invariant = self.problem.subject.find(name(claim));
+            surveyed.extend(invariant.map(|invariant| SurveyedStep { invariant, step, fails }));
+        };
         for found in &outcomes.survey.failing {
-            let step = found.step_name(protocol).expect("the counterexample has a step");
-            steps.push(SurveyedStep { invariant: name(found.property), step, fails: true });
+            add(found.property, found.step_name(protocol).expect("the counterexample has a step"), true);
         }
         for impasse in &outcomes.survey.undecided {
             let Moment::Step(step) = &impasse.moment else { unreachable!("the obligation is about a step") };
-            steps.push(SurveyedStep { invariant: name(impasse.property), step: step.clone(), fails: false });
+            add(impasse.property, step.clone(), false);
         }
-        self.problem.note_survey(steps);
+        draft.add(Fact::Surveyed(surveyed));
     }
 
-    /// Returns the result of a turn for one claim.
+    /// Returns the result of a turn for one property.
     fn conclude(
         &mut self,
-        task: &mut Task<'_>,
-        claim: usize,
-        outcomes: &Rc<Outcomes>,
-        certificate: Option<Result<ClauseCertificate, Stop>>,
+        target: Target<'_>,
+        outcomes: &Arc<Outcomes>,
+        certificates: &mut [Option<Result<ClauseCertificate, Stop>>],
+        draft: &mut Draft<'_>,
         turn: &Turn<'_>,
         numbers: &mut Numbers,
     ) -> Attempt {
+        let claim = self.selection.position(target.id)?;
         for total in outcomes.attempts.iter().filter(|total| !self.logged.contains(total)) {
             let mut attempt = total.clone();
             if let Some(earlier) = self.logged.iter().find(|earlier| earlier.name == total.name) {
@@ -337,31 +360,29 @@ impl<'p, 's> Search<'p, 's> {
                 Some(_) => "hints/",
             };
             let method = format!("clauses/{input}{}", attempt.name);
-            task.log.push(Record {
-                method,
-                work: attempt.work,
-                outcome: attempt.outcome.to_string(),
-                time: None,
-            });
+            let record =
+                Record { method, work: attempt.work, outcome: attempt.outcome.to_string(), time: None };
+            draft.add(Fact::Logged(target.id, record));
         }
 
         match &outcomes.outcomes[claim] {
             Outcome::Proved(proof) => {
                 self.decided.insert(claim);
-                let certificate =
-                    certificate.ok_or_else(|| Bug::new("a proof by clauses was not checked"))?;
+                let certificate = certificates[claim]
+                    .take()
+                    .ok_or_else(|| Bug::new("a proof by clauses was not checked"))?;
                 Ok(self.proved(outcomes, proof, certificate.map_err(|_| Ending::Exhausted)?, numbers))
             }
             // The runs and the obstacles of an extended model are not in the user's terms.
             _ if self.view.guide.is_some() => Err(Ending::Exhausted),
             Outcome::Violated { tree, run } => {
                 self.decided.insert(claim);
-                self.violated(task, tree, run, turn.budget)
+                self.violated(target, tree, run, draft, turn.budget)
             }
             Outcome::Unknown(_, diagnosis) => {
-                task.note(Obstacle::Clauses(outcomes.clone(), claim));
+                draft.note(target.id, self.obstacle(outcomes, claim));
                 if let Some(Diagnosis::NotInductive(found)) = diagnosis {
-                    task.suspects.push(found.tree.clone());
+                    draft.add(Fact::Suspect(target.id, found.tree.clone()));
                 }
                 Err(if self.prover.is_exhausted() { Ending::Exhausted } else { Ending::Paused })
             }
@@ -377,14 +398,14 @@ impl<'p, 's> Search<'p, 's> {
     ) -> Decision {
         let view = self.view;
         let printer = Printer::new(&view.translation, &outcomes.theory);
-        let mut proved = proved_claims(proof, &view.claims);
+        let mut proved = proved_claims(proof, &self.selection.claims);
         proved.push(certificate.error.clone());
         let mut invariant =
             view.guide.map(|guide| guide.lines(&certificate.error, &proved)).unwrap_or_default();
         invariant.extend(printer.proof(proof, numbers));
 
         let size = proof.clauses.len() + proof.lemmas().len();
-        let stated = stated_lemmas(printer, proof, &view.claims, &proved);
+        let stated = stated_lemmas(printer, proof, &self.selection.claims, &proved);
         let clauses = Some(Box::new(ClauseProof {
             certificate,
             extension: view.guide.map(|guide| guide.extension.clone()).unwrap_or_default(),
@@ -398,9 +419,10 @@ impl<'p, 's> Search<'p, 's> {
     /// Replays a random walk, in which each state but the first comes with the command that leads to it, and shrinks it.
     fn violated(
         &self,
-        task: &Task<'_>,
+        target: Target<'_>,
         tree: &RewritingTree,
         walk: &[(Option<Action>, Packed)],
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Attempt {
         let subject = self.problem.subject;
@@ -416,11 +438,11 @@ impl<'p, 's> Search<'p, 's> {
         let walk = paramcheck_explicit::result::Run { positions, end: End::Open };
 
         let interpreter = &Interpreter::new(instance, evidence);
-        let run = recheck(interpreter, system, &walk, task.violation())??;
-        if is_doubtful(interpreter, task.violation(), run.last())? {
+        let run = recheck(interpreter, system, &walk, target.violation())??;
+        if is_doubtful(interpreter, target.violation(), run.last())? {
             return Err(Ending::Exhausted);
         }
         let found = Violated { finder: Finder::RandomWalk, ..Violated::new(instance, Run::Steps(run)) };
-        Ok(self.problem.shrunk(task, found, budget)?.into())
+        Ok(self.problem.shrunk(target.id, found, draft, budget)?.into())
     }
 }

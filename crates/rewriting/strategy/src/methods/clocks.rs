@@ -10,39 +10,37 @@ use paramcheck_rewriting_search::enumeration::Enumeration;
 use paramcheck_rewriting_search::sweep::clocks::ClockSearch;
 use rustc_hash::FxHashSet;
 
-use super::Method;
+use super::SingleMethod;
 use crate::Status;
-use crate::task::{Attempt, Ending, Task};
-use crate::tuning::clocks::{EARLY_PARTS, FIRST_ROUND, FURTHER_SIZES};
+use crate::task::Target;
+use crate::tuning::clocks::{EARLY_PARTS, FURTHER_SIZES};
+use crate::turn::{Attempt, Ending};
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered, with_part};
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
     let mut finished = FxHashSet::default();
-    Box::new(move |task, turn| {
-        if turn.round < FIRST_ROUND {
-            return Err(Ending::Postponed);
-        }
+    Box::new(move |target, _, turn| {
         let parts = if turn.is_last() { 1 } else { EARLY_PARTS };
-        with_part(turn.budget, parts, |budget| resume(problem, task, &mut finished, budget))
+        with_part(turn.budget, parts, |budget| resume(problem, target, &mut finished, budget))
     })
 }
 
 /// Searches the instances that are not `finished`. These are listed with the greatest bound for the clocks.
 fn resume(
     problem: &Problem<'_>,
-    task: &Task<'_>,
+    target: Target<'_>,
     finished: &mut FxHashSet<RewritingTree>,
     budget: &Budget,
 ) -> Attempt {
     let subject = problem.subject;
-    let search = ClockSearch::new(subject, task.goal).ok_or(Ending::Declined(None))?;
+    let search = ClockSearch::new(subject, target.goal).ok_or(Ending::Declined(None))?;
     let options = problem.sweep(1).options;
     let max_states = problem.tuning.sweep_states();
 
     let (first, last) = problem.sizes().into_inner();
     let sizes = first..=last.min(first + FURTHER_SIZES);
-    let signature = subject.signature([task.goal]);
+    let signature = subject.signature([target.goal]);
     let mut instances = Enumeration::new(subject.architecture(), sizes, signature).with_initial_values();
 
     let mut visited = finished.clone();

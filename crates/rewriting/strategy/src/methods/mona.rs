@@ -11,13 +11,15 @@ use paramcheck_rewriting_wsks::mona::Means;
 use self::program::ProgramSolver;
 use super::sets::conclude;
 use crate::explorer::Explorer;
-use crate::methods::{Method, Turn};
-use crate::task::{Ending, Obstacle};
+use crate::facts::Fact;
+use crate::methods::SingleMethod;
+use crate::task::Obstacle;
+use crate::turn::{Ending, Turn};
 use crate::views::{Problem, SystemView};
 use crate::{EngineChoice, Status, Unresolved};
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    Box::new(move |task, &Turn { budget, .. }| {
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
+    Box::new(move |target, draft, &Turn { budget, .. }| {
         let solver: &dyn Solver = match &problem.tuning.engine {
             EngineChoice::Direct => return Err(Ending::Declined(None)),
             EngineChoice::Mona(setup) => {
@@ -25,7 +27,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
             }
             EngineChoice::MonaProgram(program) => &ProgramSolver { program, budget },
         };
-        let view = problem.system(task, budget)?;
+        let view = problem.system(target, budget)?;
         let SystemView { decider, error, .. } = view;
 
         let mut explorer = Explorer::new(decider.system, error, problem.tuning.threads, budget);
@@ -33,7 +35,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         let outcome = engine.decide(error, &problem.tuning.invariants, &mut explorer).map_err(|why| {
             Bug::new(format!("MONA's model of the formula for `{}` is not an instance: {why}", error.name))
         })?;
-        task.queries = engine.into_queries();
+        draft.add(Fact::MonaQueries(target.id, engine.into_queries()));
 
         let status = match outcome {
             Outcome::Unsupported(what) if explorer.reached.is_none() => {
@@ -43,8 +45,8 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
             _ => decider.settle(error, outcome, explorer, budget, |()| None)?,
         };
         if let Status::Unknown(unresolved) = &status {
-            task.note(Obstacle::Sets(unresolved.clone().into(), view.expansion.cloned()));
+            draft.note(target.id, Obstacle::Sets(unresolved.clone().into(), view.expansion.cloned()));
         }
-        conclude(problem, view, task, status, budget)
+        conclude(problem, view, target, status, draft, budget)
     })
 }

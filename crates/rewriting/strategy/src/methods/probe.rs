@@ -4,26 +4,24 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_search::recheck::recheck;
 use paramcheck_rewriting_successors::nets::system::Reach;
 
 use crate::Status;
 use crate::explorer::Explorer;
-use crate::methods::{Method, Turn};
-use crate::task::{Attempt, Decision, Ending, Obstacle, Task, require};
-use crate::tuning::probes::{FIRST_ROUND, STATE_PARTS};
-use crate::verdict::not_proved;
+use crate::facts::{Draft, Fact};
+use crate::methods::SingleMethod;
+use crate::table::parts::PROBE_IC3;
+use crate::task::{Decision, Target};
+use crate::tuning::probes::STATE_PARTS;
+use crate::turn::{Attempt, Ending, Turn};
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered, with_part};
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
     let mut search = Search { problem, finished: Vec::new(), is_suspect_open: false };
-    Box::new(move |task, turn| {
-        require(!problem.tuning.has_conjectures)?;
-        search.resume(task, turn)
-    })
+    Box::new(move |target, draft, turn| search.resume(target, draft, turn))
 }
 
 struct Search<'p, 's> {
@@ -35,20 +33,19 @@ struct Search<'p, 's> {
 }
 
 impl Search<'_, '_> {
-    fn resume(&mut self, task: &mut Task<'_>, turn: &Turn<'_>) -> Attempt {
-        if turn.round < FIRST_ROUND || self.problem.awaits_search(turn.is_unlimited) {
+    fn resume(&mut self, target: Target<'_>, draft: &mut Draft<'_>, turn: &Turn<'_>) -> Attempt {
+        if self.problem.awaits_search(draft, turn.is_unlimited) {
             return Err(Ending::Postponed);
         }
-        if let Some(decision) =
-            with_part(turn.budget, 2, |budget| self.head_for_suspect(task, &Turn { budget, ..*turn }))?
-        {
+        if let Some(decision) = with_part(turn.budget, 2, |budget| {
+            self.head_for_suspect(target, draft, &Turn { budget, ..*turn })
+        })? {
             return Ok(decision);
         }
 
-        // IC3 takes as long as a hard proof.
-        if turn.is_last()
-            && !self.problem.tuning.skips("probe/ic3")
-            && let Some(decision) = self.run_ic3(task, turn.budget)?
+        if PROBE_IC3.is_due(turn)
+            && !PROBE_IC3.is_skipped(self.problem.tuning)
+            && let Some(decision) = self.run_ic3(target, draft, turn.budget)?
         {
             return Ok(decision);
         }
@@ -63,19 +60,27 @@ impl Search<'_, '_> {
 
     /// Runs IC3 on the instances with two or three components of each type, and on those in which a prover could not exclude
     /// a violation. It begins with the largest, which usually has the runs of the others.
-    fn run_ic3(&mut self, task: &mut Task<'_>, budget: &Budget) -> Result<Option<Decision>, Ending> {
+    fn run_ic3(
+        &mut self,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
+        budget: &Budget,
+    ) -> Result<Option<Decision>, Ending> {
         let problem = self.problem;
+        let task = draft.task(target.id);
         let mut trees = problem.telling_instances(task);
         trees.extend(task.suspects.iter().cloned());
 
         let states = problem.tuning.sweep_states() / STATE_PARTS;
         for tree in trees.into_iter().unique().sorted_by_key(RewritingTree::size).rev() {
-            if task.is_cleared(&tree) || self.finished.contains(&tree) {
+            if draft.task(target.id).is_cleared(&tree) || self.finished.contains(&tree) {
                 continue;
             }
-            match problem.run_ic3(&tree, task, states, budget)? {
-                Status::Violated(found) => return Ok(Some(problem.shrunk(task, found, budget)?.into())),
-                Status::Proved(()) => task.cleared.push(tree),
+            match problem.run_ic3(&tree, target, states, draft, budget)? {
+                Status::Violated(found) => {
+                    return Ok(Some(problem.shrunk(target.id, found, draft, budget)?.into()));
+                }
+                Status::Proved(()) => draft.add(Fact::Cleared(target.id, tree)),
                 Status::Unknown(()) if budget.work.left() == 0 => {}
                 Status::Unknown(()) => self.finished.push(tree),
             }
@@ -85,39 +90,37 @@ impl Search<'_, '_> {
 
     /// Searches for a run to the state that no set of states excludes, and records whether there is none. Its instance can
     /// be far larger than the others, because the search heads for that state.
-    fn head_for_suspect(&mut self, task: &mut Task<'_>, turn: &Turn<'_>) -> Result<Option<Decision>, Ending> {
-        let Some(position) =
-            task.obstacles.iter().position(|obstacle| matches!(obstacle, Obstacle::Sets(..)))
-        else {
-            return Ok(None);
-        };
-        let view = self.problem.system(task, turn.budget)?;
-        let Obstacle::Sets(unresolved, _) = &mut task.obstacles[position] else {
-            unreachable!("it was just found")
-        };
+    fn head_for_suspect(
+        &mut self,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
+        turn: &Turn<'_>,
+    ) -> Result<Option<Decision>, Ending> {
+        let Some(unresolved) = draft.task(target.id).failure_of_sets() else { return Ok(None) };
+        let view = self.problem.system(target, turn.budget)?;
         let Some(suspect) =
-            unresolved.potential_counterexample.as_mut().filter(|suspect| suspect.reach == Reach::Undecided)
+            unresolved.potential_counterexample.as_ref().filter(|suspect| suspect.reach == Reach::Undecided)
         else {
             return Ok(None);
         };
 
-        let reached = metered(turn.budget, INSTANCES, |budget| {
+        let (reach, reached) = metered(turn.budget, INSTANCES, |budget| {
             let mut explorer = Explorer::new(view.decider.system, &view.error, 1, budget);
-            let reach = explorer.reach(&suspect.tree, &suspect.marking, self.problem.tuning.max_states);
-            self.is_suspect_open = reach.is_err();
-            suspect.reach = reach.unwrap_or(Reach::Undecided);
-            explorer.reached
+            (
+                explorer.reach(&suspect.tree, &suspect.marking, self.problem.tuning.max_states),
+                explorer.reached,
+            )
         });
-        let is_spurious = suspect.reach == Reach::Unreached;
-        if turn.is_last() && !is_spurious && unresolved.is_beyond_invariants() {
-            unresolved.why = Unknown::new(Reason::StateLimit, "not proved within --max-states");
-        } else if is_spurious && unresolved.why.reason == Reason::StateLimit {
-            unresolved.why = not_proved();
-        }
+        self.is_suspect_open = reach.is_err();
+        draft.add(Fact::PotentialCounterexampleSearched {
+            property: target.id,
+            reach: reach.unwrap_or(Reach::Undecided),
+            is_final: turn.is_last(),
+        });
 
         let Some(reached) = reached else { return Ok(None) };
         recheck(view.decider.system, &reached.net, &view.error, &reached.trace)?;
-        match view.violated(self.problem, task, *reached, turn.budget) {
+        match view.violated(self.problem, target, *reached, draft, turn.budget) {
             // The run is spurious.
             Err(Ending::Exhausted) => Ok(None),
             attempt => attempt.map(Some),

@@ -22,41 +22,40 @@ use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_translation::monitor::{Case, Monitor};
 
 use self::prover::{NoRanking, RankingProver};
-use crate::methods::{Input, Method, over_inputs};
-use crate::task::{Attempt, Ending, Obstacle, Proof, Task, require};
-use crate::tuning::rounds::ORDERS_ROUND;
+use crate::facts::Draft;
+use crate::methods::{Input, SingleMethod, over_inputs};
+use crate::table::MethodId;
+use crate::table::parts::{
+    RANKING_CASES, RANKING_CONSERVATION, RANKING_DEADLINES, RANKING_EQUATIONS, RANKING_LEMMAS,
+    RANKING_ORDERS, RANKING_PLAIN,
+};
+use crate::task::{Obstacle, Proof, Target};
+use crate::turn::{Attempt, Ending, require};
 use crate::verdict::accepted;
 use crate::views::counters::needs_reduction;
 use crate::views::{Guide, Problem};
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let lemmas = Input { name: "ranking/lemmas", method: start_with(problem, Guides::Lemmas) };
-    let orders = Input { name: "ranking/orders", method: start_with(problem, Guides::Orders) };
-    let plain = Input { name: "ranking/plain", method: start_with(problem, Guides::Plain) };
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
+    let lemmas = Input { part: RANKING_LEMMAS, method: start_with(problem, Guides::Lemmas) };
+    let orders = Input { part: RANKING_ORDERS, method: start_with(problem, Guides::Orders) };
+    let plain = Input { part: RANKING_PLAIN, method: start_with(problem, Guides::Plain) };
     let mut method = over_inputs(problem, vec![lemmas, orders, plain]);
 
-    Box::new(move |task, turn| {
+    Box::new(move |target, draft, turn| {
         // With all actions, a component that is stuck must be told from one that starves. That rarely succeeds.
-        if let LiveGoal::LocalDeadlock(_) = task.live_goal() {
+        if let LiveGoal::LocalDeadlock(_) = target.live_goal() {
             require(!problem.subject.protocol.actions.is_empty())?;
-            if task.is_draining && !turn.is_last() {
+            if draft.task(target.id).paused.contains(&MethodId::Draining) && !turn.is_last() {
                 return Err(Ending::Postponed);
             }
         }
-        method(task, turn)
+        method(target, draft, turn)
     })
 }
 
 /// Starts the attempt that drops actions. It has a share of its own, since it often needs most of one.
-pub(super) fn drain<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let draining = Input { name: "ranking/draining", method: start_with(problem, Guides::Draining) };
-    let mut method = over_inputs(problem, vec![draining]);
-
-    Box::new(move |task, turn| {
-        let attempt = method(task, turn);
-        task.is_draining = matches!(attempt, Err(Ending::Paused));
-        attempt
-    })
+pub(crate) fn drain<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
+    start_with(problem, Guides::Draining)
 }
 
 /// The additions to the model, besides the sets after `by`.
@@ -72,20 +71,19 @@ enum Guides {
 }
 
 /// Starts the attempts with one guide after another.
-fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> {
+fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> SingleMethod<'p, 's> {
     let mut failed = 0;
     let mut search: Option<Search<'s>> = None;
-    Box::new(move |task, turn| {
+    Box::new(move |target, draft, turn| {
         require(problem.tuning.uses_clauses() && !needs_reduction(problem.subject.protocol))?;
         let guides = match kind {
-            Guides::Plain => std::slice::from_ref(problem.with_sets(task)?),
+            Guides::Plain => std::slice::from_ref(problem.with_sets(target)?),
             Guides::Draining => {
-                require(task.live_goal().is_possibility() && !problem.subject.protocol.actions.is_empty())?;
-                std::slice::from_ref(problem.with_sets(task)?)
+                require(target.live_goal().is_possibility() && !problem.subject.protocol.actions.is_empty())?;
+                std::slice::from_ref(problem.with_sets(target)?)
             }
-            Guides::Lemmas => problem.with_lemmas(task)?,
-            Guides::Orders if turn.round < ORDERS_ROUND => return Err(Ending::Postponed),
-            Guides::Orders => problem.with_orders(task, turn.budget)?,
+            Guides::Lemmas => problem.with_lemmas(target, draft)?,
+            Guides::Orders => problem.with_orders(target, turn.budget)?,
         };
 
         // The weaker levels of fairness must not use up all work, if no small instance refutes them.
@@ -96,9 +94,10 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, kind: Guides) -> Method<'p, 's> 
         }
 
         while let Some(guide) = guides.get(failed) {
-            match search.get_or_insert_with(|| Search::new(problem.subject, guide, kind, task)).resume(
+            match search.get_or_insert_with(|| Search::new(problem.subject, guide, kind, target)).resume(
                 problem,
-                task,
+                target,
+                draft,
                 turn.budget,
             ) {
                 Err(Ending::Exhausted) => failed += 1,
@@ -145,10 +144,10 @@ enum Division<'s> {
 }
 
 impl<'s> Search<'s> {
-    fn new(subject: Subject<'s>, guide: &'s Guide, kind: Guides, task: &Task<'_>) -> Self {
+    fn new(subject: Subject<'s>, guide: &'s Guide, kind: Guides, target: Target<'_>) -> Self {
         let protocol = subject.protocol;
         let mut levels = below(subject.fairness, &protocol.fairness);
-        levels.retain(|level| !task.live_goal().is_possibility() && strongest(level) >= guide.strength);
+        levels.retain(|level| !target.live_goal().is_possibility() && strongest(level) >= guide.strength);
         levels.push(granted(subject.fairness, &protocol.fairness));
         Search {
             guide,
@@ -178,24 +177,32 @@ impl<'s> Search<'s> {
         self.levels.drain(..self.levels.len() - 1);
     }
 
-    fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
-        while self.levels.len() > 1 && task.refuted_levels.contains_key(&strongest(&self.levels[0])) {
+    fn resume(
+        &mut self,
+        problem: &Problem<'_>,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
+        budget: &Budget,
+    ) -> Attempt {
+        while self.levels.len() > 1
+            && draft.task(target.id).refuted_levels.contains_key(&strongest(&self.levels[0]))
+        {
             self.levels.pop_front();
         }
 
         // The gap that remains after dropping actions says more.
         let is_drained = |obstacle: &Obstacle| matches!(obstacle, Obstacle::Ranking(monitor, _) if !monitor.dropped.is_empty());
         let is_explained = self.guide.is_written
-            && (self.kind == Guides::Draining || !task.obstacles.iter().any(is_drained));
+            && (self.kind == Guides::Draining || !draft.task(target.id).obstacles.iter().any(is_drained));
 
         let start = if self.kind == Guides::Draining { RankingProver::draining } else { RankingProver::new };
         let skipped = Skipped {
-            conservation: problem.tuning.skips("ranking/conservation"),
-            deadlines: problem.tuning.skips("ranking/deadlines"),
-            equations: problem.tuning.skips("ranking/equations"),
+            conservation: RANKING_CONSERVATION.is_skipped(problem.tuning),
+            deadlines: RANKING_DEADLINES.is_skipped(problem.tuning),
+            equations: RANKING_EQUATIONS.is_skipped(problem.tuning),
         };
 
-        let may_divide = self.kind == Guides::Draining && !problem.tuning.skips("ranking/cases");
+        let may_divide = self.kind == Guides::Draining && !RANKING_CASES.is_skipped(problem.tuning);
 
         budget.progress.enter(Phase::Proving);
         while let Some(&monitor) = self.monitors.get(self.rankings.len()) {
@@ -216,7 +223,7 @@ impl<'s> Search<'s> {
 
             let proved = prover.prove(&self.levels[0], Depth::Broad, budget);
             if let Some(tree) = prover.samples.faulty() {
-                problem.seen.borrow_mut().faulty.get_or_insert_with(|| tree.clone());
+                draft.observations().faulty.get_or_insert_with(|| tree.clone());
             }
 
             match proved {
@@ -230,7 +237,7 @@ impl<'s> Search<'s> {
 
                     // The monitors of `local_deadlock` have the same protocol, so they can share their samples.
                     let finished = self.prover.take().expect("the prover has run");
-                    if let LiveGoal::LocalDeadlock(_) = task.live_goal()
+                    if let LiveGoal::LocalDeadlock(_) = target.live_goal()
                         && let Some(next) = self.monitors.get(self.rankings.len())
                     {
                         self.prover.insert(start(next, problem.tuning.seed)).samples = finished.samples;
@@ -241,7 +248,10 @@ impl<'s> Search<'s> {
                     if let Some(gap) = prover.closest()
                         && is_explained
                     {
-                        task.note(Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.clone().into()));
+                        draft.note(
+                            target.id,
+                            Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.clone().into()),
+                        );
                     }
                     return Err(stop.into());
                 }
@@ -263,7 +273,10 @@ impl<'s> Search<'s> {
                 }
                 Err(NoRanking::Gap(gap)) => {
                     if is_explained {
-                        task.note(Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.into()));
+                        draft.note(
+                            target.id,
+                            Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.into()),
+                        );
                     }
                     return Err(Ending::Exhausted);
                 }
@@ -274,10 +287,10 @@ impl<'s> Search<'s> {
         let certificate = RankingCertificate { rankings: self.rankings.clone() };
         let checked =
             check_monitors(&self.guide.monitors, assumed, &certificate, &budget.with_work(u64::MAX));
-        accepted(&task.property.name, checked)?.map_err(|_| Ending::Exhausted)?;
+        accepted(&target.property.name, checked)?.map_err(|_| Ending::Exhausted)?;
 
-        let mut argument = self.guide.lines(&task.property.name, &self.invariants);
-        argument.extend(match task.live_goal() {
+        let mut argument = self.guide.lines(&target.property.name, &self.invariants);
+        argument.extend(match target.live_goal() {
             LiveGoal::LocalDeadlock(_) => by_types(&self.monitors, &self.arguments),
             LiveGoal::States(_) | LiveGoal::Response(_) => self.arguments.concat(),
         });

@@ -23,50 +23,51 @@ use rustc_hash::FxHashSet;
 
 use self::prover::{Approach, prove_claim};
 use crate::Status;
-use crate::methods::{Input, Method, over_inputs};
-use crate::task::{Ending, Obstacle, Proof, RecurrenceProof, Task};
+use crate::facts::{Draft, Fact};
+use crate::methods::{Input, SingleMethod, over_inputs};
+use crate::table::parts::{RECURRENT_CONE, RECURRENT_CONTROL, RECURRENT_DROPPING};
+use crate::task::{Obstacle, Proof, RecurrenceProof, Target};
+use crate::turn::Ending;
 use crate::views::{LiveView, Problem};
 use crate::work::{EXPANSION, RECURRENT_SETS, metered, translating};
 
 /// Starts the searches with all variables that can affect the property, and with only those that it reads.
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let mut inputs =
-        vec![Input { name: "recurrent-sets/cone", method: start_with(problem, Variables::Cone) }];
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
+    let mut inputs = vec![Input { part: RECURRENT_CONE, method: start_with(problem, Variables::Cone) }];
     if problem.subject.trivial.is_none() {
-        inputs
-            .push(Input { name: "recurrent-sets/control", method: start_with(problem, Variables::Control) });
+        inputs.push(Input { part: RECURRENT_CONTROL, method: start_with(problem, Variables::Control) });
     }
     over_inputs(problem, inputs)
 }
 
-fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<'p, 's> {
+fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> SingleMethod<'p, 's> {
     let mut search = None;
     let mut proved = Vec::new();
-    Box::new(move |task, turn| {
-        let Goal::Temporal(temporal) = task.goal else {
+    Box::new(move |target, draft, turn| {
+        let Goal::Temporal(temporal) = target.goal else {
             unreachable!("the method is for liveness properties")
         };
-        let mut resume = |property: &Temporal, case, task: &mut Task<'_>| {
+        let mut resume = |property: &Temporal, case, draft: &mut Draft<'_>| {
             let current = match &mut search {
                 Some(current) => current,
                 none => none.insert(Search::new(problem, property, case, variables, turn.budget)?),
             };
-            let outcome = current.resume(task, turn.budget)?;
+            let outcome = current.resume(target, draft, turn.budget)?;
             search = None;
             Ok::<_, Ending>(outcome)
         };
 
         let Temporal::LocalDeadlock(local) = temporal else {
-            return Ok(match resume(temporal, None, task)? {
+            return Ok(match resume(temporal, None, draft)? {
                 Outcome::Proved(proof) => Proof::Recurrence(proof).into(),
                 Outcome::Violated(found) => (*found).into(),
             });
         };
 
         for case in &local.cases(problem.subject.protocol)[proved.len()..] {
-            let outcome = resume(&case.property, Some(case.continuation), task);
+            let outcome = resume(&case.property, Some(case.continuation), draft);
             if matches!(outcome, Err(Ending::Paused | Ending::Exhausted)) {
-                task.note(Obstacle::OpenCase(case.property.text().to_owned()));
+                draft.note(target.id, Obstacle::OpenCase(case.property.text().to_owned()));
             }
             match outcome? {
                 Outcome::Proved(proof) => proved.push(proof),
@@ -80,7 +81,7 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<
 /// The result of a search that has ended.
 enum Outcome {
     Proved(RecurrenceProof),
-    /// The task's property has this counterexample.
+    /// The property itself has this counterexample.
     Violated(Box<Violated>),
 }
 
@@ -112,7 +113,7 @@ impl<'p, 's> Search<'p, 's> {
         view.violation.ignores_unfair = case == Some(Continuation::WithoutUnfair);
 
         let mut early = VecDeque::new();
-        if case.is_some() && !problem.tuning.skips("recurrent-sets/dropping") {
+        if case.is_some() && !RECURRENT_DROPPING.is_skipped(problem.tuning) {
             early.extend([Approach::Brief, Approach::Dropping]);
         }
         let mut weaker = below(problem.subject.fairness, &problem.subject.protocol.fairness);
@@ -129,15 +130,20 @@ impl<'p, 's> Search<'p, 's> {
         })
     }
 
-    fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Result<Outcome, Ending> {
+    fn resume(
+        &mut self,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
+        budget: &Budget,
+    ) -> Result<Outcome, Ending> {
         while let Some(level) = self.weaker.front().cloned() {
-            if !task.refuted_levels.contains_key(&strongest(&level)) {
-                match budget
-                    .bounded(WORK_BELOW, |budget| self.attempt(task, &level, Approach::Brief, budget))?
-                {
+            if !draft.task(target.id).refuted_levels.contains_key(&strongest(&level)) {
+                match budget.bounded(WORK_BELOW, |budget| {
+                    self.attempt(target, draft, &level, Approach::Brief, budget)
+                })? {
                     Status::Proved(proof) => return Ok(Outcome::Proved(proof)),
                     Status::Violated(found) => {
-                        task.refuted_levels.insert(strongest(&level), found.net.tree().clone());
+                        draft.add(Fact::RefutedLevel(target.id, strongest(&level), found.net.tree().clone()));
                     }
                     Status::Unknown(_) => budget.check()?,
                 }
@@ -149,31 +155,33 @@ impl<'p, 's> Search<'p, 's> {
         let mut status = Status::Unknown(None);
         while let (Some(&approach), Status::Unknown(_)) = (self.early.front(), &status) {
             let work = if approach == Approach::Brief { WORK_BEFORE } else { u64::MAX };
-            status = budget.bounded(work, |budget| self.attempt(task, &granted, approach, budget))?;
+            status =
+                budget.bounded(work, |budget| self.attempt(target, draft, &granted, approach, budget))?;
             if let Status::Unknown(_) = status {
                 budget.check()?;
                 self.early.pop_front();
             }
         }
         if let Status::Unknown(_) = status {
-            status = self.attempt(task, &granted, Approach::Thorough, budget)?;
+            status = self.attempt(target, draft, &granted, Approach::Thorough, budget)?;
         }
 
         match status {
             Status::Proved(proof) => Ok(Outcome::Proved(proof)),
             Status::Violated(found) => {
-                Ok(Outcome::Violated(self.problem.shrunk(task, found, budget)?.into()))
+                Ok(Outcome::Violated(self.problem.shrunk(target.id, found, draft, budget)?.into()))
             }
             Status::Unknown(recurrent_set) => {
                 // The recurrent sets of a coarse expansion are mostly spurious.
                 if self.view.expansion.as_ref().is_none_or(|expansion| !expansion.is_coarse) {
-                    task.suspects.extend(recurrent_set.as_ref().map(|recurrent_set| {
-                        Expansion::project(self.problem.subject.protocol, &recurrent_set.tree)
-                    }));
-                    task.note(Obstacle::RecurrentSet(
-                        recurrent_set.map(Box::new),
-                        self.view.expansion.clone(),
-                    ));
+                    if let Some(recurrent_set) = &recurrent_set {
+                        let tree = Expansion::project(self.problem.subject.protocol, &recurrent_set.tree);
+                        draft.add(Fact::Suspect(target.id, tree));
+                    }
+                    draft.note(
+                        target.id,
+                        Obstacle::RecurrentSet(recurrent_set.map(Box::new), self.view.expansion.clone()),
+                    );
                 }
                 budget.check()?;
                 Err(Ending::Exhausted)
@@ -184,25 +192,27 @@ impl<'p, 's> Search<'p, 's> {
     /// Runs the engine under one fairness level. An unknown result has the last recurrent set that it could not refute.
     fn attempt(
         &mut self,
-        task: &mut Task<'_>,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
         level: &Fairness,
         approach: Approach,
         budget: &Budget,
     ) -> Result<Status<RecurrenceProof, Violated, Option<RecurrentSet>>, Ending> {
         let Search { problem, text, view, searched, .. } = self;
-        let name = &task.property.name;
+        let name = &target.property.name;
 
         let mut lasso = None;
         let is_real = &mut |recurrent_set: &RecurrentSet| {
             let tree = Expansion::project(problem.subject.protocol, &recurrent_set.tree);
+            let task = draft.task(target.id);
             if task.is_cleared(&tree) || searched.contains(&tree) {
                 return false;
             }
 
             let mut query = problem.query(task);
             query.assumptions = vec![level.clone()];
-            match problem.search_instance(&tree, query, STATES_PER_RECURRENT_SET, budget) {
-                Ok(Status::Proved(())) => task.cleared.push(tree),
+            match problem.search_instance(&tree, query, STATES_PER_RECURRENT_SET, draft, budget) {
+                Ok(Status::Proved(())) => draft.add(Fact::Cleared(target.id, tree)),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),
                 Ok(Status::Violated(found)) => lasso = Some(Ok(found)),
                 Err(ending) => lasso = Some(Err(ending)),

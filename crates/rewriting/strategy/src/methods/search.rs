@@ -6,46 +6,49 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_search::enumeration::Enumeration;
 use paramcheck_rewriting_search::subject::Invalid;
 use paramcheck_rewriting_search::sweep::{Query, Totals};
 
-use crate::methods::{JointMethod, Turn};
-use crate::task::{Attempt, Ending, Exhaustive, Proof, Task};
+use crate::Explored;
+use crate::facts::{Draft, Fact};
+use crate::methods::JointMethod;
+use crate::task::{Exhaustive, Proof, Target};
+use crate::turn::{Attempt, Ending, Turn};
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    Box::new(move |tasks, due, turn| resume(problem, tasks, due, turn))
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+    Box::new(move |open, draft, turn| resume(problem, open, draft, turn))
 }
 
 fn resume(
     problem: &Problem<'_>,
-    tasks: &mut [Task<'_>],
-    due: &[usize],
+    open: &[Target<'_>],
+    draft: &mut Draft<'_>,
     turn: &Turn<'_>,
 ) -> Result<Vec<Attempt>, Ending> {
-    let open = due.iter().map(|position| &tasks[*position]);
-    let open = open.filter(|task| task.held_back.is_none()).collect_vec();
-    let mut queries = open.iter().map(|task| problem.query(task)).collect_vec();
+    let searched = open.iter().map(|target| draft.task(target.id));
+    let searched = searched.filter(|task| task.held_back.is_none()).collect_vec();
+    let mut queries = searched.iter().map(|task| problem.query(task)).collect_vec();
 
     // A proof rests on one pass over all instances.
     let (mut first, last) = problem.sizes().into_inner();
     let mut totals = None;
     if problem.is_exhaustible() {
-        totals = Some(search_all(problem, &mut queries, turn)?);
+        totals = Some(search_all(problem, &mut queries, draft, turn)?);
     } else {
-        first = open.iter().map(|task| *problem.unexplored(task).start()).fold(last, usize::min);
-        problem.search_sizes(first..=last, &mut queries, usize::MAX, turn.budget)?;
+        first = searched.iter().map(|task| *problem.unexplored(task).start()).fold(last, usize::min);
+        problem.search_sizes(first..=last, &mut queries, usize::MAX, draft, turn.budget)?;
     }
-    problem.seek_start(turn.budget);
+    problem.seek_start(draft, turn.budget);
 
     let mut queries = queries.into_iter();
     let mut attempts = Vec::new();
-    for &position in due {
-        let task = &mut tasks[position];
-        if let Some(proof) = task.held_back.take() {
-            attempts.push(Ok(Proof::Exhaustive(proof).into()));
+    for &Target { id, .. } in open {
+        if let Some(proof) = &draft.task(id).held_back {
+            attempts.push(Ok(Proof::Exhaustive(proof.clone()).into()));
             continue;
         }
 
@@ -55,12 +58,12 @@ fn resume(
         } else {
             None
         };
-        let attempt = record(task, query, first..=last, turn);
+        let attempt = record(id, query, first..=last, draft, turn);
         attempts.push(match proof {
             None => attempt,
-            Some(proof) if turn.is_last() || problem.lacks_start() => Ok(Proof::Exhaustive(proof).into()),
+            Some(proof) if turn.is_last() || draft.lacks_start() => Ok(Proof::Exhaustive(proof).into()),
             Some(proof) => {
-                task.held_back = Some(proof);
+                draft.add(Fact::HeldBack(id, proof));
                 Err(Ending::Waiting)
             }
         });
@@ -69,32 +72,41 @@ fn resume(
 }
 
 /// Searches all instances of a model that has finitely many.
-fn search_all(problem: &Problem<'_>, queries: &mut [Query<'_>], turn: &Turn<'_>) -> Result<Totals, Invalid> {
-    let Problem { subject, tuning, seen, .. } = problem;
+fn search_all(
+    problem: &Problem<'_>,
+    queries: &mut [Query<'_>],
+    draft: &mut Draft<'_>,
+    turn: &Turn<'_>,
+) -> Result<Totals, Invalid> {
+    let Problem { subject, tuning, .. } = problem;
     let signature = subject.signature(queries.iter().map(|query| query.goal));
     let instances = Enumeration::new(subject.architecture(), problem.sizes(), signature);
 
     // Only with one thread does the work end at the same point on every machine.
     let sweep = problem.sweep(if turn.is_unlimited { tuning.threads } else { 1 });
     metered(turn.budget, INSTANCES, |budget| {
-        sweep.pass(instances, None, queries, &mut seen.borrow_mut(), budget)
+        sweep.pass(instances, None, queries, draft.observations(), budget)
     })
 }
 
 /// Records how far the search of these `sizes` has come.
-fn record(task: &mut Task<'_>, query: Query<'_>, sizes: RangeInclusive<usize>, turn: &Turn<'_>) -> Attempt {
-    task.refuted_levels.extend(query.refuted_levels);
+fn record(
+    id: PropertyId,
+    query: Query<'_>,
+    sizes: RangeInclusive<usize>,
+    draft: &mut Draft<'_>,
+    turn: &Turn<'_>,
+) -> Attempt {
+    for (strength, tree) in query.refuted_levels {
+        draft.add(Fact::RefutedLevel(id, strength, tree));
+    }
     if let Some(result) = query.result {
         return Ok(result?.into());
     }
 
     let unfinished = query.gap.as_ref().map_or(sizes.end() + 1, |gap| gap.size);
-    if unfinished > *sizes.start() {
-        task.explored.up_to_size = task.explored.up_to_size.max(unfinished - 1);
-    }
-    task.explored.states += query.tally.states;
-    task.gap = query.gap;
-
-    let has_lacked_work = task.gap.is_some() && turn.budget.work.left() == 0;
+    let up_to_size = if unfinished > *sizes.start() { unfinished - 1 } else { 0 };
+    let has_lacked_work = query.gap.is_some() && turn.budget.work.left() == 0;
+    draft.add(Fact::Explored(id, Explored { up_to_size, states: query.tally.states }, query.gap));
     Err(if has_lacked_work { Ending::Paused } else { Ending::Exhausted })
 }

@@ -11,51 +11,54 @@ use paramcheck_rewriting_automata::strategy::InvariantChoice;
 
 use self::assuming::Assuming;
 use crate::explorer::Explorer;
-use crate::methods::{Input, Method, over_inputs};
-use crate::task::{Attempt, Ending, Obstacle, Task, require};
+use crate::facts::Draft;
+use crate::methods::{Input, SingleMethod, over_inputs};
+use crate::table::parts::{SETS_CONE, SETS_CONTROL};
+use crate::task::{Obstacle, Target};
+use crate::turn::{Attempt, Ending, require};
 use crate::views::{Problem, SystemView};
 use crate::work::{SETS, metered};
 use crate::{EngineChoice, Status};
 
-pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
-    let control = Input { name: "sets/control", method: control(problem) };
-    let cone = Input { name: "sets/cone", method: cone(problem) };
+pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
+    let control = Input { part: SETS_CONTROL, method: control(problem) };
+    let cone = Input { part: SETS_CONE, method: cone(problem) };
     over_inputs(problem, vec![control, cone])
 }
 
 /// Starts the search with all variables that can affect the property. If it fails, it assumes other properties.
-fn cone<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+fn cone<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
     let mut search = None;
     let mut assuming: Option<Assuming> = None;
-    Box::new(move |task, turn| {
+    Box::new(move |target, draft, turn| {
         require(problem.tuning.engine == EngineChoice::Direct)?;
         if let Some(assuming) = &mut assuming {
-            return assuming.resume(problem, task, turn.budget);
+            return assuming.resume(problem, target, draft, turn.budget);
         }
 
-        let view = problem.system(task, turn.budget)?;
+        let view = problem.system(target, turn.budget)?;
         let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
         if let Status::Unknown(unresolved) = &status {
-            task.note(Obstacle::Sets(unresolved.clone().into(), view.expansion.cloned()));
-            assuming = Assuming::new(problem, task, view, unresolved, turn.budget);
+            draft.note(target.id, Obstacle::Sets(unresolved.clone().into(), view.expansion.cloned()));
+            assuming = Assuming::new(problem, target, view, unresolved, turn.budget);
         }
         if let Some(assuming) = &mut assuming {
             search = None;
-            return assuming.resume(problem, task, turn.budget);
+            return assuming.resume(problem, target, draft, turn.budget);
         }
-        conclude(problem, view, task, status, turn.budget)
+        conclude(problem, view, target, status, draft, turn.budget)
     })
 }
 
 /// Starts the search with only the variables that the property reads. Guards then cost nothing, unless the proof needs
 /// them.
-fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+fn control<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
     let mut search = None;
-    Box::new(move |task, turn| {
+    Box::new(move |target, draft, turn| {
         require(problem.tuning.engine == EngineChoice::Direct)?;
-        let view = problem.control(task, turn.budget)?;
+        let view = problem.control(target, turn.budget)?;
         let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
-        conclude(problem, view, task, status, turn.budget)
+        conclude(problem, view, target, status, draft, turn.budget)
     })
 }
 
@@ -84,13 +87,14 @@ fn resume<'p, 's>(
 pub(super) fn conclude(
     problem: &Problem<'_>,
     view: &SystemView<'_>,
-    task: &mut Task<'_>,
+    target: Target<'_>,
     status: Status,
+    draft: &mut Draft<'_>,
     budget: &Budget,
 ) -> Attempt {
     match status {
         Status::Proved(proved) => Ok(view.proved(proved)),
-        Status::Violated(reached) => view.violated(problem, task, reached, budget),
+        Status::Violated(reached) => view.violated(problem, target, reached, draft, budget),
         Status::Unknown(unresolved)
             if unresolved.why.reason == Reason::WorkLimit && budget.work.left() == 0 =>
         {

@@ -12,20 +12,19 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_search::random::family::Family;
 use paramcheck_rewriting_search::random::swarm::Swarm;
 
-use crate::methods::{JointMethod, Turn};
-use crate::task::{Attempt, Ending, Task, require};
-use crate::tuning::swarm::{
-    DRAWS_PER_TYPE, FIRST_SEARCH_ROUND, MAX_DRAWS, RUN_PARTS, SEARCH_PARTS, UNLIMITED_TURN,
-};
+use crate::facts::{Draft, Fact, Facts};
+use crate::methods::JointMethod;
+use crate::task::Target;
+use crate::tuning::swarm::{DRAWS_PER_TYPE, MAX_DRAWS, RUN_PARTS, SEARCH_PARTS, UNLIMITED_TURN};
+use crate::turn::{Attempt, Ending, Turn};
 use crate::views::Problem;
 use crate::work::{SAMPLES, charge, metered};
 
 /// Starts the random runs. Each serves all open properties.
-pub(super) fn runs<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+pub(crate) fn runs<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let mut swarm = None;
-    Box::new(move |tasks, due, turn| {
-        require(!problem.tuning.skips("swarm/random"))?;
-        let work = allowance(problem, turn)?;
+    Box::new(move |due, draft, turn| {
+        let work = allowance(problem, draft, turn)?;
         let swarm = swarm.get_or_insert_with(|| Swarm::new(problem.subject, problem.tuning.seed));
         let swarm = swarm.as_mut().ok_or(Ending::Exhausted)?;
 
@@ -39,25 +38,25 @@ pub(super) fn runs<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
                     }
                     break;
                 }
-                take_run(problem, swarm, tasks, due, &mut attempts, work / RUN_PARTS, budget);
+                take_run(problem, swarm, due, draft, &mut attempts, work / RUN_PARTS, budget);
             }
         });
         Ok(attempts)
     })
 }
 
-/// Takes one run with up to this `work`, and records its results in the `attempts` for the tasks that are `due`.
+/// Takes one run with up to this `work`, and records its results in the `attempts` for the properties that are `due`.
 fn take_run(
     problem: &Problem<'_>,
     swarm: &mut Swarm<'_>,
-    tasks: &mut [Task<'_>],
-    due: &[usize],
+    due: &[Target<'_>],
+    draft: &mut Draft<'_>,
     attempts: &mut [Attempt],
     work: u64,
     budget: &Budget,
 ) {
     let open = attempts.iter().positions(Result::is_err).collect_vec();
-    let goals = open.iter().map(|index| tasks[due[*index]].goal).collect_vec();
+    let goals = open.iter().map(|index| due[*index].goal).collect_vec();
 
     // A run that the end of the turn cut short would be wasted.
     let granted = &budget.with_work(work.max(1));
@@ -66,14 +65,14 @@ fn take_run(
     let Some(trial) = trial else { return };
 
     if let Some(tree) = trial.faulty {
-        problem.seen.borrow_mut().faulty.get_or_insert(tree);
+        draft.observations().faulty.get_or_insert(tree);
     }
     for (index, violated) in open.into_iter().zip_eq(trial.violated) {
-        let task = &mut tasks[due[index]];
+        let Target { id, goal, .. } = due[index];
         match violated {
-            Some(violated) => attempts[index] = problem.shrunk(task, violated, budget).map(Into::into),
+            Some(violated) => attempts[index] = problem.shrunk(id, violated, draft, budget).map(Into::into),
             // Only a run that ends can violate the other properties, so the runs say little about them.
-            None if has_bad_prefixes(task.goal) => task.random_runs.extend(&trial.coverage),
+            None if has_bad_prefixes(goal) => draft.add(Fact::RandomRun(id, trial.coverage.clone())),
             None => {}
         }
     }
@@ -87,19 +86,15 @@ fn has_bad_prefixes(goal: &Goal) -> bool {
 }
 
 /// Starts the exhaustive searches. None can be resumed, so each turn draws anew, and gives each instance more work.
-pub(super) fn searches<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+pub(crate) fn searches<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let mut family = None;
-    Box::new(move |tasks, due, turn| {
-        require(!problem.tuning.skips("swarm/exhaustive"))?;
-        let work = allowance(problem, turn)?;
-        if turn.round < FIRST_SEARCH_ROUND {
-            return Err(Ending::Postponed);
-        }
+    Box::new(move |due, draft, turn| {
+        let work = allowance(problem, draft, turn)?;
         let family = family.get_or_insert_with(|| Family::new(problem.subject));
         let family = family.as_ref().ok_or(Ending::Exhausted)?;
 
         // The instances in which a prover could not exclude a violation come first.
-        let suspects = due.iter().flat_map(|position| tasks[*position].suspects.iter().cloned());
+        let suspects = due.iter().flat_map(|target| draft.task(target.id).suspects.iter().cloned());
         let suspects = suspects.sorted_by_key(RewritingTree::size).collect_vec();
         let random = &mut Random::new(Random::new(problem.tuning.seed).number() ^ turn.round as u64);
         let drawn = (0..MAX_DRAWS).filter_map(|draw| small_instance(family, draw, random));
@@ -112,7 +107,7 @@ pub(super) fn searches<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> 
                     break;
                 }
                 budget.bounded(work / SEARCH_PARTS, |budget| {
-                    search(problem, &tree, tasks, due, &mut attempts, budget)
+                    search(problem, &tree, due, draft, &mut attempts, budget)
                 })?;
             }
             Ok(attempts)
@@ -143,39 +138,38 @@ fn small_instance(family: &Family<'_>, draw: usize, random: &mut Random) -> Opti
     family.with_bounds(components, &bounds)
 }
 
-/// Searches the instance of `tree`, and records its results in the `attempts` for the tasks that are `due`.
+/// Searches the instance of `tree`, and records its results in the `attempts` for the properties that are `due`.
 fn search(
     problem: &Problem<'_>,
     tree: &RewritingTree,
-    tasks: &mut [Task<'_>],
-    due: &[usize],
+    due: &[Target<'_>],
+    draft: &mut Draft<'_>,
     attempts: &mut [Attempt],
     budget: &Budget,
 ) -> Result<(), Ending> {
     let mut open = attempts.iter().positions(Result::is_err).collect_vec();
-    open.retain(|index| !tasks[due[*index]].is_cleared(tree));
+    open.retain(|index| !draft.task(due[*index].id).is_cleared(tree));
     if open.is_empty() {
         return Ok(());
     }
 
-    let mut queries = open.iter().map(|index| problem.query(&tasks[due[*index]])).collect_vec();
-    problem.search_tree(tree, &mut queries, problem.tuning.sweep_states(), budget)?;
+    let mut queries = open.iter().map(|index| problem.query(draft.task(due[*index].id))).collect_vec();
+    problem.search_tree(tree, &mut queries, problem.tuning.sweep_states(), draft, budget)?;
 
     for (index, query) in open.into_iter().zip_eq(queries) {
-        let task = &mut tasks[due[index]];
+        let id = due[index].id;
         if query.is_open() {
-            task.cleared.push(tree.clone());
+            draft.add(Fact::Cleared(id, tree.clone()));
         } else if let Some(found) = query.result {
-            attempts[index] = Ok(problem.shrunk(task, found?, budget)?.into());
+            attempts[index] = Ok(problem.shrunk(id, found?, draft, budget)?.into());
         }
     }
     Ok(())
 }
 
 /// Returns the work of a turn, unless the method has to wait.
-fn allowance(problem: &Problem<'_>, turn: &Turn<'_>) -> Result<u64, Ending> {
-    require(!problem.tuning.has_conjectures)?;
-    if problem.awaits_search(turn.is_unlimited) {
+fn allowance(problem: &Problem<'_>, known: &Facts<'_>, turn: &Turn<'_>) -> Result<u64, Ending> {
+    if problem.awaits_search(known, turn.is_unlimited) {
         return Err(Ending::Postponed);
     }
     Ok(if turn.is_unlimited { UNLIMITED_TURN } else { turn.budget.work.left() })

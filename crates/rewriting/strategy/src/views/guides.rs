@@ -1,17 +1,18 @@
 //! The views of a problem that hints, liveness lemmas and orders from history extend.
 
 use itertools::Itertools;
+use paramcheck_base::graph::reachable;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::check::Rejection;
-use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
+use paramcheck_rewriting_certificate::data::document::{Extension, Side};
 use paramcheck_rewriting_protocol::lower::lower_safety;
 use paramcheck_rewriting_protocol::lower::steps::hints::hinted_set;
 use paramcheck_rewriting_protocol::lower::steps::history::{unrecorded, with_definitions};
 use paramcheck_rewriting_protocol::model::hints::Hints;
 use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind, is_same};
-use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_ranking::orders::{Order, propose};
 use paramcheck_rewriting_rules::live::Strength;
@@ -20,7 +21,9 @@ use paramcheck_rewriting_syntax::parser::parse_safety;
 use paramcheck_rewriting_translation::monitor::Monitor;
 
 use super::{Problem, TheoryView};
-use crate::task::{Decision, Ending, Obstacle, Proof, Task, require};
+use crate::facts::{Draft, Fact};
+use crate::task::{Obstacle, Target, Task};
+use crate::turn::{Ending, require};
 use crate::work::{SAMPLES, metered};
 
 /// The model with the additions for one attempt at a liveness property, or at some safety properties.
@@ -39,10 +42,13 @@ pub(crate) struct Guide {
     pub(crate) is_written: bool,
 }
 
-/// The proof of a lemma, with the fairness that it needs.
-pub(super) struct Established {
-    lemma: ProvedLemma,
-    strength: Strength,
+/// The additions to the model for some safety properties.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Additions {
+    /// The properties, whose hints are added.
+    wanted: Vec<PropertyId>,
+    /// Whether an order from history is added too. There is then one model for each order.
+    has_order: bool,
 }
 
 fn declined(reason: String) -> Ending {
@@ -101,61 +107,44 @@ impl<'s> Problem<'s> {
         named.map(PropertyId::new).filter(|lemma| *lemma != id).collect()
     }
 
-    /// Makes the proof of a task available as a lemma, if it has one that another property may ask for.
-    pub(crate) fn establish(&self, task: &Task<'_>) {
-        let property = task.property.name.clone();
-        if task.decision.is_some() {
-            self.note_decided(&property);
-        }
-
-        let is_named = self.subject.protocol.hints.values().any(|hints| hints.lemmas.contains(&property));
-        if (is_named || matches!(task.goal, Goal::Safety(_)))
-            && let Some(Ok(Decision::Proved(proof))) = &task.decision
-            && !matches!(**proof, Proof::Generalized { .. })
-            && let Some(certificate) = proof.certificate()
-        {
-            let strength = proof.strength().unwrap_or(Strength::Progress);
-            let lemma = ProvedLemma { property, proof: certificate };
-            self.established.borrow_mut().insert(task.id, Established { lemma, strength });
-        }
-    }
-
-    /// Returns a safety property with its certificate, if it has one by now.
-    pub(crate) fn proved_lemma(&self, id: PropertyId) -> Option<(&'s Violation, ProvedLemma)> {
-        let Goal::Safety(violation) = &self.subject.goals[id.index()] else { return None };
-        Some((violation, self.established.borrow().get(&id)?.lemma.clone()))
+    /// Returns the number of the properties that a property relies on, including itself and the lemmas of its lemmas.
+    pub(crate) fn count_lemmas(&self, id: PropertyId) -> usize {
+        reachable([id], |id| self.lemmas(id).into_iter()).len()
     }
 
     /// Returns the model with the sets that a property names.
-    pub(crate) fn with_sets(&self, task: &Task<'_>) -> Result<&'s Guide, Ending> {
-        self.translations(task.id).with_sets.get(|| self.guide(task, Extension::default(), None))
+    pub(crate) fn with_sets(&self, target: Target<'_>) -> Result<&'s Guide, Ending> {
+        self.translations(target.id).with_sets.get(|| self.guide(target, Extension::default(), None))
     }
 
     /// Like [`Problem::with_sets`], but also with its liveness lemmas. An induction has one view for each direction.
-    pub(crate) fn with_lemmas(&self, task: &mut Task<'_>) -> Result<&'s [Guide], Ending> {
-        let Some(hints) = self.hints(task.id).filter(|hints| !hints.lemmas.is_empty()) else {
-            return self.with_induction(task);
+    pub(crate) fn with_lemmas(
+        &self,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
+    ) -> Result<&'s [Guide], Ending> {
+        let Some(hints) = self.hints(target.id).filter(|hints| !hints.lemmas.is_empty()) else {
+            return self.with_induction(draft.task(target.id));
         };
 
-        let established = self.established.borrow();
         let mut extension = Extension::default();
         let mut strength = Strength::Progress;
-        task.obstacles.retain(|obstacle| !matches!(obstacle, Obstacle::OpenLemma(_)));
-        for id in self.lemmas(task.id) {
-            let Some(proved) = established.get(&id) else {
-                task.note(Obstacle::OpenLemma(self.subject.properties[id.index()].name.clone()));
+        for id in self.lemmas(target.id) {
+            let Some(proved) = draft.established(id) else {
+                draft.note(target.id, Obstacle::OpenLemma(self.subject.properties[id.index()].name.clone()));
                 return Err(Ending::Postponed);
             };
             extension.lemmas.push(proved.lemma.clone());
             strength = strength.max(proved.strength);
         }
+        draft.add(Fact::LemmasProved(target.id));
 
-        let has_induction = hints.lemmas.contains(&task.property.name);
+        let has_induction = hints.lemmas.contains(&target.property.name);
         let sides = if has_induction { &[Some(Side::Right), Some(Side::Left)][..] } else { &[None] };
-        let guides = self.translations(task.id).with_lemmas.get(|| {
+        let guides = self.translations(target.id).with_lemmas.get(|| {
             let mut guides = Vec::new();
             for &induction in sides {
-                let guide = self.guide(task, Extension { induction, ..extension.clone() }, None)?;
+                let guide = self.guide(target, Extension { induction, ..extension.clone() }, None)?;
                 guides.push(Guide { strength, ..guide });
             }
             Ok(guides)
@@ -175,8 +164,11 @@ impl<'s> Problem<'s> {
         let guides = self.translations(task.id).with_lemmas.get(|| {
             let mut guides = Vec::new();
             for side in [Side::Right, Side::Left] {
-                let guide =
-                    self.guide(task, Extension { induction: Some(side), ..Extension::default() }, None);
+                let guide = self.guide(
+                    task.target(),
+                    Extension { induction: Some(side), ..Extension::default() },
+                    None,
+                );
                 guides.extend(guide.map(|guide| Guide { is_written: false, ..guide }));
             }
             Ok(guides)
@@ -185,27 +177,28 @@ impl<'s> Problem<'s> {
     }
 
     /// Like [`Problem::with_sets`], but with one view for each order from history that the samples suggest.
-    pub(crate) fn with_orders(&self, task: &Task<'_>, budget: &Budget) -> Result<&'s [Guide], Ending> {
+    pub(crate) fn with_orders(&self, target: Target<'_>, budget: &Budget) -> Result<&'s [Guide], Ending> {
         let orders = self.orders(budget)?;
-        let guides = self.translations(task.id).with_orders.get(|| {
-            Ok(orders.iter().flat_map(|order| self.guide(task, Extension::default(), Some(order))).collect())
+        let guides = self.translations(target.id).with_orders.get(|| {
+            Ok(orders
+                .iter()
+                .flat_map(|order| self.guide(target, Extension::default(), Some(order)))
+                .collect())
         });
         Ok(guides?)
     }
 
-    /// Returns the theory with the sets that some of the `wanted` safety properties name, if they name any. The first call
-    /// determines the properties.
+    /// Returns the theory with the sets that some of the `wanted` safety properties name, if they name any.
     pub(crate) fn theories_with_sets(
         &self,
         wanted: &[PropertyId],
         budget: &Budget,
     ) -> Result<&[TheoryView<'s>], Ending> {
         let hinted = wanted.iter().copied().filter(|id| self.hints(*id).is_some()).collect_vec();
-        let guides = self.storage.safety_with_sets.get_or_init(|| {
-            let guide = (!hinted.is_empty()).then(|| self.extend(&hinted, Extension::default(), None));
-            guide.into_iter().flatten().collect()
-        });
-        Ok(self.theories_with_sets.get(|| TheoryView::of_guides(self.subject, guides, &hinted, budget))?)
+        if hinted.is_empty() {
+            return Ok(&[]);
+        }
+        self.guided_theories(Additions { wanted: hinted, has_order: false }, budget)
     }
 
     /// Like [`Problem::theories_with_sets`], but with one theory for each order from history that the samples suggest.
@@ -214,11 +207,21 @@ impl<'s> Problem<'s> {
         wanted: &[PropertyId],
         budget: &Budget,
     ) -> Result<&[TheoryView<'s>], Ending> {
-        let orders = self.orders(budget)?;
-        let guides = self.storage.safety_with_orders.get_or_init(|| {
-            orders.iter().flat_map(|order| self.extend(wanted, Extension::default(), Some(order))).collect()
-        });
-        Ok(self.theories_with_orders.get(|| TheoryView::of_guides(self.subject, guides, wanted, budget))?)
+        self.guided_theories(Additions { wanted: wanted.to_vec(), has_order: true }, budget)
+    }
+
+    fn guided_theories(&self, additions: Additions, budget: &Budget) -> Result<&[TheoryView<'s>], Ending> {
+        if let Some(known) = self.guided_theories.get(&additions) {
+            return Ok(known);
+        }
+
+        let orders =
+            if additions.has_order { self.orders(budget)?.iter().map(Some).collect() } else { vec![None] };
+        let guides =
+            orders.into_iter().flat_map(|order| self.extend(&additions.wanted, Extension::default(), order));
+        let guides = self.storage.safety_guides.insert(additions.clone(), guides.collect());
+        let views = TheoryView::of_guides(self.subject, guides, &additions.wanted, budget)?;
+        Ok(self.guided_theories.insert(additions, views))
     }
 
     fn orders(&self, budget: &Budget) -> Result<&'s Vec<Order>, Ending> {
@@ -263,8 +266,13 @@ impl<'s> Problem<'s> {
     }
 
     /// Like [`Problem::extend`], with the monitors of a liveness property.
-    fn guide(&self, task: &Task<'_>, extension: Extension, order: Option<&Order>) -> Result<Guide, Ending> {
-        let mut guide = self.extend(&[task.id], extension, order)?;
+    fn guide(
+        &self,
+        target: Target<'_>,
+        extension: Extension,
+        order: Option<&Order>,
+    ) -> Result<Guide, Ending> {
+        let mut guide = self.extend(&[target.id], extension, order)?;
 
         // The checker builds the monitors. No obligation depends on the two lists that the search adds to them.
         let names = self.subject.properties.iter().map(|property| property.name.as_str());
@@ -275,7 +283,7 @@ impl<'s> Problem<'s> {
             fairness: None,
             source: None,
         };
-        guide.monitors = match checker.monitors(&task.property.name, task.live_goal(), &guide.extension) {
+        guide.monitors = match checker.monitors(&target.property.name, target.live_goal(), &guide.extension) {
             Ok(monitors) => monitors,
             Err(Rejection::Ranking(reason)) => return Err(declined(reason)),
             Err(other) => return Err(declined(other.to_string())),

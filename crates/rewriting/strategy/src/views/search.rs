@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verifiers::Verifier;
-use paramcheck_interface::{Bug, Options, Reason, Unknown};
+use paramcheck_interface::{Bug, Options, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -21,7 +21,10 @@ use paramcheck_rewriting_search::sweep::{Query, Sweep, Unsearched};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
-use crate::task::{Ending, Task};
+use crate::facts::{Draft, Facts};
+use crate::table::MethodId;
+use crate::task::{Target, Task};
+use crate::turn::Ending;
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};
 use crate::{Status, Tuning};
@@ -66,12 +69,13 @@ impl<'s> Problem<'s> {
         instances: Enumeration<'_>,
         queries: &mut [Query<'_>],
         states: usize,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Result<(), Invalid> {
         // With one thread, the work ends at the same point on every machine.
         let sweep = self.sweep(1);
         let states = states.min(self.tuning.sweep_states());
-        let seen = &mut self.seen.borrow_mut();
+        let seen = draft.observations();
         metered(budget, INSTANCES, |budget| {
             let checks = LEAST_CHECKS.saturating_add(states as u64);
             budget.bounded(checks, |budget| sweep.pass(instances, Some(states), queries, seen, budget))
@@ -106,11 +110,12 @@ impl<'s> Problem<'s> {
         sizes: RangeInclusive<usize>,
         queries: &mut [Query<'_>],
         states: usize,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Result<(), Invalid> {
         let signature = self.subject.signature(queries.iter().map(|query| query.goal));
         let instances = Enumeration::new(self.subject.architecture(), sizes, signature);
-        self.search(instances.with_initial_values(), queries, states, budget)
+        self.search(instances.with_initial_values(), queries, states, draft, budget)
     }
 
     /// Returns the totals that the search for `task` has not covered yet.
@@ -125,6 +130,7 @@ impl<'s> Problem<'s> {
         tree: &RewritingTree,
         queries: &mut [Query<'_>],
         states: usize,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Result<(), Invalid> {
         let system = self.subject.architecture();
@@ -134,7 +140,7 @@ impl<'s> Problem<'s> {
             }
             return Ok(());
         };
-        self.search(Enumeration::one(system, net), queries, states, budget)
+        self.search(Enumeration::one(system, net), queries, states, draft, budget)
     }
 
     /// Like [`Problem::search_tree`], for one property.
@@ -143,9 +149,10 @@ impl<'s> Problem<'s> {
         tree: &RewritingTree,
         mut query: Query<'s>,
         states: usize,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Searched {
-        self.search_tree(tree, std::slice::from_mut(&mut query), states, budget)?;
+        self.search_tree(tree, std::slice::from_mut(&mut query), states, draft, budget)?;
         Ok(match query.result {
             Some(violated) => Status::Violated(violated?),
             None if query.is_open() => Status::Proved(()),
@@ -157,22 +164,23 @@ impl<'s> Problem<'s> {
     pub(crate) fn run_ic3(
         &self,
         tree: &RewritingTree,
-        task: &Task<'_>,
+        target: Target<'_>,
         states: usize,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Searched {
         let Ok(net) = &try_unfold(self.subject.architecture(), tree, MAX_TRANSITIONS, budget) else {
             return Ok(Status::Unknown(()));
         };
-        if self.seen.borrow().grounding_failure(self.subject, net).is_some() {
+        if draft.seen().grounding_failure(self.subject, net).is_some() {
             return Ok(Status::Unknown(()));
         }
 
         let max_work = Some((states as u64).saturating_mul(IC3_WORK_PER_STATE));
         let options = Options { max_work, ..self.sweep(1).options };
         let verifier = Verifier::new("ic3", &options).map_err(Bug::new)?;
-        let wanted = Wanted { property: task.property, violation: task.violation() };
-        metered(budget, INSTANCES, |budget| self.search_symbolically(net, wanted, &verifier, budget))
+        let wanted = Wanted { property: target.property, violation: target.violation() };
+        metered(budget, INSTANCES, |budget| self.search_symbolically(net, wanted, &verifier, draft, budget))
     }
 
     fn search_symbolically(
@@ -180,12 +188,13 @@ impl<'s> Problem<'s> {
         net: &Net,
         wanted: Wanted<'_>,
         verifier: &Verifier<'_>,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Searched {
         let encoded = match self.subject.encode_steps(net, wanted.violation, budget) {
             Ok(encoded) => encoded,
             Err(reason) => {
-                self.seen.borrow_mut().record_failure(self.subject, net, &not_built(reason));
+                draft.observations().record_failure(self.subject, net, &not_built(reason));
                 return Ok(Status::Unknown(()));
             }
         };
@@ -210,7 +219,7 @@ impl<'s> Problem<'s> {
     }
 
     /// Returns the instance that the user should check next, by sizes per type.
-    pub fn next_instance(&self, task: &Task<'_>) -> Option<RewritingTree> {
+    pub fn next_instance(&self, task: &Task<'_>, known: &Facts<'_>) -> Option<RewritingTree> {
         let protocol = self.subject.protocol;
         let explored = task.explored.up_to_size / protocol.architecture.types.len().max(1);
         let counts = [USUAL_COUNT, USUAL_COUNT + 1, explored + 1].into_iter();
@@ -226,7 +235,7 @@ impl<'s> Problem<'s> {
 
         let mut trees = counts.flat_map(|count| telling_instances(protocol, count)).unique().collect_vec();
         // Some actions need two components of a type, which the least instance lacks.
-        if trees.len() > 1 && !self.has_enabled_all_actions(&trees[0]) {
+        if trees.len() > 1 && !self.has_enabled_all_actions(&trees[0], known) {
             trees.remove(0);
         }
         trees.into_iter().map(raised).find(|tree| {
@@ -235,11 +244,11 @@ impl<'s> Problem<'s> {
     }
 
     /// Whether the searches have seen each action enabled with no more components than `tree` has, whatever the bounds.
-    fn has_enabled_all_actions(&self, tree: &RewritingTree) -> bool {
+    fn has_enabled_all_actions(&self, tree: &RewritingTree, known: &Facts<'_>) -> bool {
         let system = self.subject.architecture();
         let types = system.types.len() - system.bounded.len();
         let limits = counts_of(system, tree);
-        let seen = self.seen.borrow();
+        let seen = known.seen();
         self.subject.protocol.actions.enumerate().all(|(id, action)| {
             action.is_switched_off()
                 || seen.enabling_sizes(id).any(|counts| is_within(&counts[..types], &limits[..types]))
@@ -249,13 +258,16 @@ impl<'s> Problem<'s> {
     /// Returns the smallest counterexample within reach, which may be the one that was `found`.
     pub(crate) fn shrunk(
         &self,
-        task: &Task<'_>,
+        id: PropertyId,
         found: Violated,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Result<Violated, Ending> {
+        let task = draft.task(id);
+        let query = self.query(task);
         let mut best = shrink::shrunk(self.subject, task.goal, found, budget);
         let mut first_open = *self.unexplored(task).start();
-        if best.run.len() > MAX_SHORTENED_STEPS || self.tuning.skips("swarm/exhaustive") {
+        if best.run.length() > MAX_SHORTENED_STEPS || self.tuning.skips(MethodId::SmallInstances.own_name()) {
             return Ok(best.beyond(first_open));
         }
 
@@ -263,8 +275,8 @@ impl<'s> Problem<'s> {
         let work = if self.tuning.sweep_states.is_some() { u64::MAX } else { SHORTENING_WORK };
         let size = best.net.tree().size();
         if self.sizes().contains(&size) {
-            let mut queries = [self.query(task)];
-            self.search_sizes(first_open..=size, &mut queries, usize::MAX, &budget.with_work(work))?;
+            let mut queries = [query.clone()];
+            self.search_sizes(first_open..=size, &mut queries, usize::MAX, draft, &budget.with_work(work))?;
 
             let [Query { result, gap, .. }] = queries;
             if let Some(smallest) = result {
@@ -275,7 +287,7 @@ impl<'s> Problem<'s> {
 
         if !best.finder.is_exhaustive()
             && let Status::Violated(shortest) =
-                self.search_instance(best.net.tree(), self.query(task), usize::MAX, &budget.with_work(work))?
+                self.search_instance(best.net.tree(), query, usize::MAX, draft, &budget.with_work(work))?
         {
             best = shortest;
         }
@@ -284,8 +296,8 @@ impl<'s> Problem<'s> {
 
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
     /// the runtime errors in `init`.
-    pub(crate) fn survey(&self, budget: &Budget) -> Result<(), Invalid> {
-        if !self.seen.borrow().starts.is_sought && self.subject.trivial.is_none() {
+    pub(crate) fn survey(&self, draft: &mut Draft<'_>, budget: &Budget) -> Result<(), Invalid> {
+        if !draft.seen().starts.is_sought && self.subject.trivial.is_none() {
             let never = Goal::Safety(Violation::Condition(truth(false)));
             let instances =
                 Enumeration::new(self.subject.architecture(), self.sizes(), self.subject.signature([]));
@@ -293,10 +305,11 @@ impl<'s> Problem<'s> {
                 instances,
                 &mut [Query::new(&self.subject.properties[0], &never)],
                 SURVEY_STATES,
+                draft,
                 budget,
             )?;
         }
-        self.seek_start(budget);
+        self.seek_start(draft, budget);
         Ok(())
     }
 
@@ -320,21 +333,14 @@ impl<'s> Problem<'s> {
     }
 
     /// Asks the SAT solver for an initial state, unless one is known. Only the first call has an effect.
-    pub(crate) fn seek_start(&self, budget: &Budget) {
-        let starts = &mut self.seen.borrow_mut().starts;
-        if !std::mem::replace(&mut starts.is_sought, true) && !starts.has_start(self.subject.protocol) {
+    pub(crate) fn seek_start(&self, draft: &mut Draft<'_>, budget: &Budget) {
+        if draft.seen().starts.is_sought {
+            return;
+        }
+        let starts = &mut draft.observations().starts;
+        starts.is_sought = true;
+        if !starts.has_start(self.subject.protocol) {
             starts.find(self.subject, self.sizes(), budget);
         }
-    }
-
-    /// Whether the search for an initial state has succeeded.
-    pub(crate) fn has_found_start(&self) -> bool {
-        self.seen.borrow().starts.is_sought && !self.lacks_start()
-    }
-
-    /// Whether the search for an initial state has failed, so that a proof does not count yet.
-    pub fn lacks_start(&self) -> bool {
-        let starts = &self.seen.borrow().starts;
-        starts.is_sought && !starts.has_start(self.subject.protocol)
     }
 }

@@ -25,7 +25,9 @@ use paramcheck_rewriting_translation::expansion::{Expansion, LiveExpansion, Vari
 
 use self::decider::Decider;
 use self::vacuity::vacuous;
-use crate::task::{Attempt, Decision, Ending, Proof, Task, require};
+use crate::facts::{Draft, Fact};
+use crate::task::{Decision, Proof, Target, Task};
+use crate::turn::{Attempt, Ending, require};
 use crate::views::Problem;
 use crate::{Proved, Vacuous};
 
@@ -67,33 +69,34 @@ impl<'s> SystemView<'s> {
     pub(crate) fn violated(
         &self,
         problem: &Problem<'_>,
-        task: &mut Task<'_>,
+        target: Target<'_>,
         reached: ReachedError,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Attempt {
         let is_exact = self.expansion.is_none_or(|expansion| expansion.is_exact);
         let finder = if reached.is_shortest && is_exact { Finder::BreadthFirst } else { Finder::Heuristic };
-        let shrunk = |found: Violated, task: &Task<'_>| match finder {
+        let shrunk = |found: Violated, draft: &mut Draft<'_>| match finder {
             Finder::BreadthFirst => Ok(found.into()),
-            _ => Ok(problem.shrunk(task, found, budget)?.into()),
+            _ => Ok(problem.shrunk(target.id, found, draft, budget)?.into()),
         };
         let Some(expansion) = self.expansion else {
             let instance =
                 ExpansionNet { subject: self.subject, expansion: trivial(self.subject), net: reached.net };
             let found = instance.counterexample(&reached.trace)?.map_err(|_| Ending::Exhausted)?;
-            return shrunk(Violated { finder, ..found }, task);
+            return shrunk(Violated { finder, ..found }, draft);
         };
 
         let protocol = self.subject.protocol;
         let tree = Expansion::project(protocol, &reached.tree);
-        if !is_exact && task.is_cleared(&tree) {
+        if !is_exact && draft.task(target.id).is_cleared(&tree) {
             // The instance has no counterexample, so the trace is spurious.
             return Err(Ending::Exhausted);
         }
 
         // Only an exact expansion guarantees that the search for the model's run succeeds.
         let mapping = &budget.for_evidence().with_work(if is_exact { u64::MAX } else { MAPPING_WORK });
-        let mapped = projected::counterexample(protocol, expansion, task.violation(), &reached, mapping);
+        let mapped = projected::counterexample(protocol, expansion, target.violation(), &reached, mapping);
         match if mapping.work.left() == 0 { None } else { mapped? } {
             Some(found) => {
                 let found = Violated {
@@ -102,14 +105,14 @@ impl<'s> SystemView<'s> {
                     run: Run::Steps(found.run),
                     finder,
                 };
-                shrunk(found, task)
+                shrunk(found, draft)
             }
             None if expansion.is_exact => {
-                let name = &task.property.name;
+                let name = &target.property.name;
                 Err(Bug::new(format!("the expansion violates `{name}`, but its instance does not")).into())
             }
             None => {
-                task.suspects.push(tree);
+                draft.add(Fact::Suspect(target.id, tree));
                 Err(Ending::Exhausted)
             }
         }
@@ -139,15 +142,15 @@ impl LiveView<'_> {
 
 impl<'s> Problem<'s> {
     /// Returns a safety property on the trivial expansion, if that can express it.
-    fn on_trivial(&self, task: &Task<'_>) -> Option<(&Rc<Decider<'s>>, NamedError)> {
-        let Goal::Safety(violation) = task.goal else { return None };
-        self.decider.as_ref().zip(self.subject.net_error(task.property, violation))
+    fn on_trivial(&self, target: Target<'_>) -> Option<(&Rc<Decider<'s>>, NamedError)> {
+        let Goal::Safety(violation) = target.goal else { return None };
+        self.decider.as_ref().zip(self.subject.net_error(target.property, violation))
     }
 
     /// Returns a safety property on a system with all variables that can affect it.
-    pub(crate) fn system(&self, task: &Task<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
-        self.views(task.id).system.get(|| {
-            if let Some((decider, error)) = self.on_trivial(task) {
+    pub(crate) fn system(&self, target: Target<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
+        self.views(target.id).system.get(|| {
+            if let Some((decider, error)) = self.on_trivial(target) {
                 return Ok(SystemView {
                     subject: self.subject,
                     decider: decider.clone(),
@@ -156,10 +159,10 @@ impl<'s> Problem<'s> {
                 });
             }
 
-            let translations = self.translations(task.id);
+            let translations = self.translations(target.id);
             let expansion = match translations.control.0.get() {
                 Some(Ok(control)) if !control.is_coarse => control,
-                _ => translations.cone.get(|| self.expansion(task, Variables::Cone, budget))?,
+                _ => translations.cone.get(|| self.expansion(target, Variables::Cone, budget))?,
             };
             Ok(SystemView::of_expansion(self.subject, expansion))
         })
@@ -167,13 +170,13 @@ impl<'s> Problem<'s> {
 
     /// Returns a safety property on a system with only the variables that it reads, if that differs from
     /// [`Problem::system`].
-    pub(crate) fn control(&self, task: &Task<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
-        self.views(task.id).control.get(|| {
+    pub(crate) fn control(&self, target: Target<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
+        self.views(target.id).control.get(|| {
             require(self.subject.trivial.is_none())?;
             let expansion = self
-                .translations(task.id)
+                .translations(target.id)
                 .control
-                .get(|| self.expansion(task, Variables::Control, budget))?;
+                .get(|| self.expansion(target, Variables::Control, budget))?;
             require(expansion.is_coarse)?;
             Ok(SystemView::of_expansion(self.subject, expansion))
         })
@@ -181,11 +184,11 @@ impl<'s> Problem<'s> {
 
     fn expansion(
         &self,
-        task: &Task<'_>,
+        target: Target<'_>,
         variables: Variables,
         budget: &Budget,
     ) -> Result<Arc<Expansion>, Ending> {
-        let goal = (&*task.property.name, task.violation().goal());
+        let goal = (&*target.property.name, target.violation().goal());
         Ok(Arc::new(Expansion::new(self.subject.protocol, &[goal], variables, budget)?))
     }
 
@@ -214,7 +217,7 @@ impl<'s> Problem<'s> {
 
     /// Returns the signs that a proof by an invariant of the trivial expansion is vacuous, if there are any.
     pub fn vacuity(&self, task: &Task<'_>, budget: &Budget) -> Option<Vacuous> {
-        match self.on_trivial(task) {
+        match self.on_trivial(task.target()) {
             Some((decider, error)) if task.invariant().is_some() => vacuous(decider, &error, budget),
             _ => None,
         }

@@ -1,4 +1,7 @@
 //! The view of a problem as a first-order theory.
+//!
+//! The theory of a model with the properties `mutex`, `deadlock` and `fault` has a claim for each, whichever are selected.
+//! An engine for `-p deadlock` then [selects](TheoryView::select) `deadlock` as wanted, and `mutex` as a possible lemma.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +16,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 
-use crate::task::Ending;
+use crate::turn::Ending;
 use crate::views::{Guide, Problem};
 use crate::work::{THEORY, translating};
 
@@ -21,6 +24,7 @@ use crate::work::{THEORY, translating};
 const GENERATED: &str = "a conjectured invariant";
 
 /// A property, with what its certificate says about it.
+#[derive(Clone)]
 pub struct Claim<'a> {
     /// The property.
     pub property: clauses::Property<'a>,
@@ -33,38 +37,48 @@ pub struct TheoryView<'s> {
     /// The theory, and the protocol that it describes.
     pub translation: Translation<'s>,
     pub(crate) skeleton: Skeleton,
-    /// The properties that have a translation. Those that are not wanted serve as lemmas.
-    pub claims: Vec<Claim<'s>>,
-    /// The position of each property among the claims, or the reason why it has none.
-    positions: BTreeMap<PropertyId, Result<usize, Ending>>,
+    /// The properties that have a translation, each with its id. The built-in and conjectured lemmas have none.
+    claims: Vec<(Option<PropertyId>, Claim<'s>)>,
+    /// The reason why each other property has none.
+    declined: BTreeMap<PropertyId, Ending>,
     /// The additions to the model, if there are any.
     pub(crate) guide: Option<&'s Guide>,
 }
 
+/// The claims of a theory that one engine gets.
+pub struct Selection<'s> {
+    /// The claims. Those that are not wanted serve as lemmas.
+    pub claims: Vec<Claim<'s>>,
+    /// The position of each property among the claims, or the reason why it has none.
+    positions: BTreeMap<PropertyId, Result<usize, Ending>>,
+}
+
+impl Selection<'_> {
+    /// Returns the position of a property among the claims.
+    pub(crate) fn position(&self, id: PropertyId) -> Result<usize, Ending> {
+        self.positions.get(&id).cloned().unwrap_or(Err(Ending::Declined(None)))
+    }
+}
+
 impl<'s> TheoryView<'s> {
     /// Translates the model and its safety properties.
-    fn new(subject: Subject<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
+    fn new(subject: Subject<'s>, budget: &Budget) -> Result<Self, Ending> {
         let protocol = subject.protocol;
         let mut translation = translating(budget, THEORY, |budget| Translation::new(protocol, budget))?;
 
         let mut claims = Vec::new();
-        let mut positions = BTreeMap::new();
+        let mut declined = BTreeMap::new();
         for (position, goal) in subject.goals.iter().enumerate() {
             let Goal::Safety(violation) = goal else { continue };
             let id = PropertyId::new(position);
             let source = violation.goal();
-            let is_wanted = wanted.contains(&id);
             match translation.goal(source) {
-                Ok(goal)
-                    if is_wanted || !goal.is_deadlock && matches!(source, goal::SafetyGoal::Condition(_)) =>
-                {
-                    positions.insert(id, Ok(claims.len()));
-                    let property = clauses::Property { source, goal, is_wanted, is_obligation: false };
-                    claims.push(Claim { property, name: &subject.properties[id.index()].name });
+                Ok(goal) => {
+                    let property = clauses::Property { source, goal, is_wanted: false, is_obligation: false };
+                    claims.push((Some(id), Claim { property, name: &subject.properties[id.index()].name }));
                 }
-                Ok(_) => {}
                 Err(reason) => {
-                    positions.insert(id, Err(reason.into()));
+                    declined.insert(id, reason.into());
                 }
             }
         }
@@ -75,11 +89,11 @@ impl<'s> TheoryView<'s> {
         {
             let goal = translation.goal(source)?;
             let property = clauses::Property { source, goal, is_wanted: false, is_obligation: false };
-            claims.push(Claim { property, name: BUILT_IN_LEMMA });
+            claims.push((None, Claim { property, name: BUILT_IN_LEMMA }));
         }
 
         let skeleton = Skeleton::new(&translation.theory);
-        Ok(TheoryView { translation, skeleton, claims, positions, guide: None })
+        Ok(TheoryView { translation, skeleton, claims, declined, guide: None })
     }
 
     /// Translates the extended models that have a theory.
@@ -110,34 +124,49 @@ impl<'s> TheoryView<'s> {
             translating(budget, THEORY, |budget| Translation::new(&guide.protocol, budget))?;
 
         let mut claims = Vec::new();
-        let mut positions = BTreeMap::new();
         for &id in wanted {
             let Goal::Safety(violation) = &subject.goals[id.index()] else {
                 unreachable!("clauses prove safety")
             };
             let source = violation.goal();
             if let Ok(goal) = translation.goal(source) {
-                positions.insert(id, Ok(claims.len()));
                 let property = clauses::Property { source, goal, is_wanted: true, is_obligation: true };
-                claims.push(Claim { property, name: &subject.properties[id.index()].name });
+                claims.push((Some(id), Claim { property, name: &subject.properties[id.index()].name }));
             }
         }
-        claims.extend(lemmas(&guide.protocol, &[], &mut translation));
+        claims.extend(lemmas(&guide.protocol, &[], &mut translation).into_iter().map(|claim| (None, claim)));
 
         let skeleton = Skeleton::new(&translation.theory);
-        Ok(TheoryView { translation, skeleton, claims, positions, guide: Some(guide) })
+        Ok(TheoryView { translation, skeleton, claims, declined: BTreeMap::new(), guide: Some(guide) })
     }
 
-    /// Returns the position of a property among the claims.
-    pub(crate) fn position(&self, id: PropertyId) -> Result<usize, Ending> {
-        self.positions.get(&id).cloned().unwrap_or(Err(Ending::Declined(None)))
+    /// Returns the claims of the `wanted` properties, and all that can serve as lemmas. A further deadlock or `fault` would
+    /// only distract the engine.
+    pub fn select(&self, wanted: &[PropertyId]) -> Selection<'s> {
+        let mut claims = Vec::new();
+        let mut positions: BTreeMap<_, _> =
+            self.declined.iter().map(|(id, why)| (*id, Err(why.clone()))).collect();
+        for (id, claim) in &self.claims {
+            let mut claim = claim.clone();
+            if let Some(id) = id {
+                let clauses::Property { source, goal, is_wanted, .. } = &mut claim.property;
+                *is_wanted |= wanted.contains(id);
+                let is_lemma = !goal.is_deadlock && matches!(source, goal::SafetyGoal::Condition(_));
+                if !*is_wanted && !is_lemma {
+                    continue;
+                }
+                positions.insert(*id, Ok(claims.len()));
+            }
+            claims.push(claim);
+        }
+        Selection { claims, positions }
     }
 }
 
 impl<'s> Problem<'s> {
-    /// Returns the theory of the model, with all its safety properties. The first call determines which are `wanted`.
-    pub(crate) fn theory(&self, wanted: &[PropertyId], budget: &Budget) -> Result<&TheoryView<'s>, Ending> {
-        self.theory.get(|| TheoryView::new(self.subject, wanted, budget))
+    /// Returns the theory of the model, with all its safety properties.
+    pub(crate) fn theory(&self, budget: &Budget) -> Result<&TheoryView<'s>, Ending> {
+        self.theory.get(|| TheoryView::new(self.subject, budget))
     }
 
     /// Returns the theory of the model, if a method has asked for it.

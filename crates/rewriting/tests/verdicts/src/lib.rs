@@ -73,14 +73,15 @@ pub fn decide_all(system: &NetModel, errors: &[NamedError], tuning: &Tuning) -> 
     let storage = Storage::default();
     let problem = Problem::new(subject, &tuning, &storage);
     let ids = (0..errors.len()).map(PropertyId::new).collect_vec();
-    let tasks = solve(&problem, &ids, None, &tuning.budget, &mut |_, _| {});
+    let solved = solve(&problem, &ids, None, &tuning.budget, &mut |_, _| {});
+    let known = solved.map_err(|_| Bug::new("a system without variables has a fault"))?;
 
     let mut verdicts = Vec::new();
-    for task in tasks.map_err(|_| Bug::new("a system without variables has a fault"))? {
+    for task in ids.iter().map(|id| known.task(*id)) {
         verdicts.push(Verdict {
             error: errors[task.id.index()].clone(),
-            status: status(&problem, system, &task)?,
-            vacuous: problem.vacuity(&task, &tuning.budget),
+            status: status(&problem, system, task)?,
+            vacuous: problem.vacuity(task, &tuning.budget),
             explored_size: task.explored.up_to_size,
             has_tried_clauses: problem.translated().is_some(),
             has_run_mona: !task.queries.is_empty(),

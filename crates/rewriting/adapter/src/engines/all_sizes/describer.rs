@@ -10,6 +10,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{CheckResult, Decided, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_search::encoded::Violated;
+use paramcheck_rewriting_strategy::facts::Facts;
 use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Task};
 use paramcheck_rewriting_strategy::views::Problem;
 use paramcheck_rewriting_strategy::{EngineChoice, remarks};
@@ -36,7 +37,7 @@ pub(super) struct Describer<'a, 's> {
 
 impl Describer<'_, '_> {
     /// Converts a task to a result for the user.
-    pub(super) fn result(&self, task: &Task<'_>) -> Decided {
+    pub(super) fn result(&self, known: &Facts<'_>, task: &Task<'_>) -> Decided {
         let Describer { model, problem, selected, budget } = *self;
         let is_on_nets = model.net_error(task.id).is_some();
         if is_on_nets {
@@ -47,11 +48,11 @@ impl Describer<'_, '_> {
             Evidence { unresolved: task.unresolved().cloned(), is_by_mona, ..Evidence::default() };
 
         let mut result = match task.decision.clone().transpose()? {
-            Some(Decision::Proved(proof)) => self.proved(task, *proof, &mut evidence),
-            Some(Decision::Violated(violated)) => self.violated(task, *violated)?,
+            Some(Decision::Proved(proof)) => self.proved(known, task, *proof, &mut evidence),
+            Some(Decision::Violated(violated)) => self.violated(known, task, *violated)?,
             None => {
-                let undecided = undecided::examine(model, problem, task, selected, budget);
-                unknown::result(model, task, &problem.seen.borrow(), &undecided, &mut evidence)
+                let undecided = undecided::examine(model, problem, known, task, selected, budget);
+                unknown::result(model, task, known.seen(), &undecided, &mut evidence)
             }
         };
 
@@ -67,9 +68,15 @@ impl Describer<'_, '_> {
         Ok(CheckResult { evidence: Some(Arc::new(evidence)), ..result })
     }
 
-    fn proved(&self, task: &Task<'_>, proof: Proof, evidence: &mut Evidence) -> CheckResult {
+    fn proved(
+        &self,
+        known: &Facts<'_>,
+        task: &Task<'_>,
+        proof: Proof,
+        evidence: &mut Evidence,
+    ) -> CheckResult {
         let Describer { model, problem, budget, .. } = *self;
-        let weaker = fairness::weaker_levels(problem, task, &proof, budget);
+        let weaker = fairness::weaker_levels(problem, known, task, &proof, budget);
         let mut result = proofs::result(model, task, proof, &weaker, evidence);
         if let Some(vacuous) = problem.vacuity(task, budget) {
             result.remarks.extend(warnings::vacuity(model, &vacuous, &idle::states(model, &vacuous, budget)));
@@ -77,7 +84,7 @@ impl Describer<'_, '_> {
         result
     }
 
-    fn violated(&self, task: &Task<'_>, violated: Violated) -> Decided {
+    fn violated(&self, known: &Facts<'_>, task: &Task<'_>, violated: Violated) -> Decided {
         let Describer { model, problem, budget, .. } = *self;
         let tree = violated.net.tree().clone();
         let idle = idle::components(model, task, &tree, &budget.for_evidence());
@@ -86,7 +93,7 @@ impl Describer<'_, '_> {
             counterexample::result(model, task.property, task.goal, violated, budget)?;
         result.remarks.splice(..0, idle.as_ref().map(warnings::idle_components));
         if fairness::matters(task.goal) {
-            let more = remarks::more_fairness(problem, task, &tree, budget);
+            let more = remarks::more_fairness(problem, known, task, &tree, budget);
             result.remarks.extend(more.and_then(|more| more_fairness(model, &more, blames_declaration)));
             result.details.extend(violated_levels(model, task, tree));
         }
@@ -94,9 +101,9 @@ impl Describer<'_, '_> {
     }
 
     /// Adds to the `result` of a task what the searches have established so far.
-    pub(super) fn provisional(&self, task: &Task<'_>, result: CheckResult) -> Provisional {
+    pub(super) fn provisional(&self, known: &Facts<'_>, task: &Task<'_>, result: CheckResult) -> Provisional {
         let coverage = if exhaustive(task).is_some() { Coverage::All } else { Coverage::Some };
-        let mut support = Support::new(self.model, &self.problem.seen.borrow().starts, coverage);
+        let mut support = Support::new(self.model, &known.seen().starts, coverage);
         if let Some(Ok(Decision::Proved(proof))) = &task.decision {
             support.excludes_faults = exhaustive(task).is_some_and(|proof| proof.excludes_faults);
             support.has_all_runs = has_all_runs(proof);
@@ -106,18 +113,19 @@ impl Describer<'_, '_> {
     }
 
     /// Returns the warnings about the model after the last turn.
-    pub(super) fn warnings(&self, tasks: &[Task<'_>]) -> Vec<Diagnostic> {
+    pub(super) fn warnings(&self, known: &Facts<'_>) -> Vec<Diagnostic> {
         let Describer { model, problem, budget, .. } = *self;
-        let seen = &problem.seen.borrow();
+        let seen = known.seen();
+        let tasks = || self.selected.iter().map(|id| known.task(*id));
         let mut warnings = Vec::new();
-        if problem.lacks_start() || tasks.iter().any(Task::is_proved) {
+        if known.lacks_start() || tasks().any(Task::is_proved) {
             warnings.extend(vacuous_instance(model, &seen.starts));
         }
 
         let may_hold = |task: &Task<'_>| {
             !matches!(task.decision, Some(Ok(Decision::Violated(_)))) && !problem.subject.is_typed(task.goal)
         };
-        if tasks.iter().any(may_hold) && !problem.lacks_start() {
+        if tasks().any(may_hold) && !known.lacks_start() {
             warnings.extend(warnings::idle_actions(model, &idle::actions(model, &seen.enabled, budget)));
         }
         warnings

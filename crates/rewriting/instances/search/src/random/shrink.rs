@@ -107,7 +107,7 @@ impl<'a> Shrinker<'a> {
     fn result(self, original: Violated, budget: &Budget) -> Violated {
         let Candidate { net, representation, trail, witness } = &self.best;
         if net.tree() == original.net.tree()
-            && trail.len() == original.run.len()
+            && trail.len() == original.run.length()
             && original.finder.is_exhaustive()
         {
             return original;

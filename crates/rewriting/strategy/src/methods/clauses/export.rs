@@ -20,21 +20,26 @@ impl Problem<'_> {
         let name = &self.subject.properties[id.index()].name;
         let mut properties = smt_properties(self.subject);
 
-        if let Ok(view) = self.theory(&[id], budget)
-            && let Ok(position) = view.position(id)
+        if let Ok(view) = self.theory(budget)
+            && let selection = view.select(&[id])
+            && let Ok(position) = selection.position(id)
         {
             let mut prover =
-                ClauseProver::new(&view.translation, &view.skeleton, &view.claims, Options::default());
+                ClauseProver::new(&view.translation, &view.skeleton, &selection.claims, Options::default());
             let searched = budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))?;
             let found = searched.outcomes;
             if let Outcome::Proved(proof) = &found.outcomes[position]
                 && matches!(searched.certificates[position], Some(Ok(_)))
             {
-                return Ok(Ok(smt::obligations(&found.theory, &view.claims[position].property.goal, proof)));
+                return Ok(Ok(smt::obligations(
+                    &found.theory,
+                    &selection.claims[position].property.goal,
+                    proof,
+                )));
             }
 
             // A violated invariant is no lemma.
-            for (claim, outcome) in view.claims.iter().zip(&found.outcomes) {
+            for (claim, outcome) in selection.claims.iter().zip(&found.outcomes) {
                 if claim.name != name && matches!(outcome, Outcome::Violated { .. }) {
                     properties.retain(|property| property.name != claim.name);
                 }

@@ -113,7 +113,7 @@ pub struct Searched {
 /// The clause engine with the checker of its proofs. It works in turns, and keeps its state between them.
 pub struct ClauseProver<'a> {
     translation: &'a Translation<'a>,
-    claims: &'a [Claim<'a>],
+    claims: Vec<Claim<'a>>,
     prover: Prover<'a>,
     starts: Rc<RefCell<Decided>>,
     /// The clauses of a stored proof, with their start cubes. Every certificate begins with them.
@@ -127,7 +127,7 @@ impl<'a> ClauseProver<'a> {
     pub fn new(
         translation: &'a Translation<'a>,
         skeleton: &'a Skeleton,
-        claims: &'a [Claim<'a>],
+        claims: &[Claim<'a>],
         options: Options,
     ) -> Self {
         let starts = Rc::default();
@@ -136,7 +136,7 @@ impl<'a> ClauseProver<'a> {
         let properties = claims.iter().map(|claim| (claim.name, claim.property.clone())).collect();
         ClauseProver {
             translation,
-            claims,
+            claims: claims.to_vec(),
             prover: Prover::new(translation, properties, Box::new(engine), options),
             starts,
             assumed: Proof::default(),
@@ -158,12 +158,6 @@ impl<'a> ClauseProver<'a> {
     /// See [`Prover::impasse`].
     pub(crate) fn impasse(&self, position: usize) -> Option<&Impasse> {
         self.prover.impasse(position)
-    }
-
-    /// Makes the claim at `position` wanted, before the first turn.
-    pub(crate) fn want(&mut self, position: usize) {
-        self.is_wanted[position] = true;
-        self.prover.want(position);
     }
 
     /// Notes that another method has decided the claim at `position`. If it `holds`, it can still serve as a lemma.

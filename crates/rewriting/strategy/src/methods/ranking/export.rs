@@ -7,7 +7,7 @@ use paramcheck_rewriting_ranking::explain;
 use paramcheck_rewriting_search::fairness::granted;
 
 use super::prover::{NoRanking, RankingProver};
-use crate::task::Task;
+use crate::task::Target;
 use crate::views::Problem;
 
 impl Problem<'_> {
@@ -21,14 +21,14 @@ impl Problem<'_> {
         id: PropertyId,
         budget: &Budget,
     ) -> Result<Result<String, String>, Bug> {
-        let task = Task::new(self.subject, id);
-        let is_pattern = matches!(task.goal, Goal::Temporal(temporal) if temporal.goal().is_some());
-        let Some(Ok(guide)) = is_pattern.then(|| self.with_sets(&task)) else {
+        let target = Target::new(self.subject, id);
+        let is_pattern = matches!(target.goal, Goal::Temporal(temporal) if temporal.goal().is_some());
+        let Some(Ok(guide)) = is_pattern.then(|| self.with_sets(target)) else {
             return Ok(Err("rankings do not apply to it".to_owned()));
         };
 
         let fairness = granted(self.subject.fairness, &self.subject.protocol.fairness);
-        let may_drop = task.live_goal().is_possibility() && !self.subject.protocol.actions.is_empty();
+        let may_drop = target.live_goal().is_possibility() && !self.subject.protocol.actions.is_empty();
         let script = |monitor| {
             if may_drop
                 && let Some(script) = RankingProver::draining(monitor, 0).proved_script(&fairness, budget)?

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::data::document::ProvedLemma;
@@ -11,7 +12,9 @@ use paramcheck_rewriting_protocol::property::Violation;
 use paramcheck_rewriting_translation::expansion::{Expansion, NoExpansion, Variables};
 
 use super::{conclude, resume};
-use crate::task::{Attempt, Ending, Task};
+use crate::facts::{Draft, Fact};
+use crate::task::Target;
+use crate::turn::{Attempt, Ending};
 use crate::views::{Problem, SystemView};
 use crate::{Status, Unresolved};
 
@@ -33,13 +36,13 @@ impl Assuming {
     /// Begins the search after a failure on `view`, if some property could help.
     pub(super) fn new(
         problem: &Problem<'_>,
-        task: &Task<'_>,
+        target: Target<'_>,
         view: &SystemView<'_>,
         failure: &Unresolved,
         budget: &Budget,
     ) -> Option<Self> {
         // A lemma that has a proof by sets excludes no potential counterexample.
-        let remaining = task.violation().clone();
+        let remaining = target.violation().clone();
         if !problem.tuning.uses_clauses() || !remaining.is_negatable(problem.subject.protocol) {
             return None;
         }
@@ -49,16 +52,22 @@ impl Assuming {
             remaining,
             expansion: None,
             useful: Vec::new(),
-            tried: vec![task.id],
+            tried: vec![target.id],
         };
         search.find_useful(problem, view.expansion.map(Arc::as_ref), failure, budget).then_some(search)
     }
 
     /// Takes a turn. A search that the last turn has interrupted starts again.
-    pub(super) fn resume(&mut self, problem: &Problem<'_>, task: &mut Task<'_>, budget: &Budget) -> Attempt {
+    pub(super) fn resume(
+        &mut self,
+        problem: &Problem<'_>,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
+        budget: &Budget,
+    ) -> Attempt {
         loop {
             let Some(expansion) = self.expansion.clone() else {
-                self.assume_next(problem, task, budget)?;
+                self.assume_next(problem, target, draft, budget)?;
                 continue;
             };
 
@@ -74,7 +83,7 @@ impl Assuming {
             if let Status::Proved(proved) = &mut status {
                 proved.lemmas.clone_from(&self.lemmas);
             }
-            return conclude(problem, &view, task, status, budget);
+            return conclude(problem, &view, target, status, draft, budget);
         }
     }
 
@@ -101,15 +110,20 @@ impl Assuming {
     fn assume_next(
         &mut self,
         problem: &Problem<'_>,
-        task: &mut Task<'_>,
+        target: Target<'_>,
+        draft: &mut Draft<'_>,
         budget: &Budget,
     ) -> Result<(), Ending> {
         let protocol = problem.subject.protocol;
         for id in self.useful.clone() {
-            let Some((excluded, lemma)) = problem.proved_lemma(id) else { continue };
+            let Some((excluded, lemma)) = draft.proved_lemma(id) else { continue };
             let remaining = self.remaining.assuming(excluded, protocol).ok_or(Ending::Exhausted)?;
-            let built =
-                Expansion::new(protocol, &[(&task.property.name, remaining.goal())], Variables::Cone, budget);
+            let built = Expansion::new(
+                protocol,
+                &[(&target.property.name, remaining.goal())],
+                Variables::Cone,
+                budget,
+            );
             if let Err(NoExpansion::Stopped(stop)) = built {
                 return Err(stop.into());
             }
@@ -117,14 +131,16 @@ impl Assuming {
             self.tried.push(id);
             self.useful.retain(|other| *other != id);
             if let Ok(expansion) = built {
-                self.lemmas.push(lemma);
+                self.lemmas.push(lemma.clone());
                 self.remaining = remaining;
                 self.expansion = Some(expansion.into());
                 return Ok(());
             }
         }
 
-        task.requested_lemmas.extend(&self.useful);
+        for &lemma in self.useful.iter().sorted() {
+            draft.add(Fact::Needs { property: target.id, lemma });
+        }
         Err(if self.useful.is_empty() { Ending::Exhausted } else { Ending::Waiting })
     }
 }

@@ -1,6 +1,4 @@
-//! The work of one turn of Z3. It records its results in the problem, and charges all work to the turn.
-
-use std::collections::BTreeSet;
+//! The work of one turn of Z3. It adds its results to the facts, and charges all work to the turn.
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -16,9 +14,10 @@ use paramcheck_rewriting_smt::{
 use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::program::Z3;
-use crate::task::{Ending, Obstacle, Proof, SmtGap, Task};
-use crate::views::Problem;
-use crate::views::smt_properties;
+use crate::facts::{Draft, Fact, Request};
+use crate::task::{Obstacle, Proof, SmtGap, Task};
+use crate::turn::Ending;
+use crate::views::{Problem, smt_properties};
 use crate::work::{SAMPLES, charge, translating};
 
 /// The properties that are proved together.
@@ -36,25 +35,10 @@ impl Class {
     }
 }
 
-/// The task of one run of Z3.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Request {
-    /// The names of the properties to prove.
-    pub(super) wanted: Vec<String>,
-    /// The number of invariants that are proved already.
-    premises: usize,
-}
-
-impl Request {
-    pub(super) fn wants(&self, property: &Property<'_>) -> bool {
-        self.wanted.iter().any(|name| name == property.name)
-    }
-}
-
 /// The state of one turn.
 pub(super) struct Worker<'w, 's> {
     problem: &'w Problem<'s>,
-    tasks: &'w [Task<'s>],
+    pub(super) draft: &'w mut Draft<'s>,
     /// The names of the properties whose turn it is.
     names: Vec<&'s str>,
     budget: &'w Budget,
@@ -63,15 +47,14 @@ pub(super) struct Worker<'w, 's> {
 }
 
 impl<'w, 's> Worker<'w, 's> {
-    /// Begins a turn for the tasks at the `ready` positions.
+    /// Begins a turn for the properties with these `names`.
     pub(super) fn new(
         problem: &'w Problem<'s>,
-        tasks: &'w [Task<'s>],
-        ready: &[usize],
+        names: Vec<&'s str>,
+        draft: &'w mut Draft<'s>,
         budget: &'w Budget,
     ) -> Self {
-        let names = ready.iter().map(|position| tasks[*position].property.name.as_str()).collect();
-        Worker { problem, tasks, names, budget, solver: None }
+        Worker { problem, draft, names, budget, solver: None }
     }
 
     pub(super) fn has_open_task(&self) -> bool {
@@ -79,18 +62,18 @@ impl<'w, 's> Worker<'w, 's> {
     }
 
     fn has_proved(&self, name: &str) -> bool {
-        self.problem.subject.find(name).is_some_and(|id| self.problem.solved.borrow().has_proved(id))
+        self.problem.subject.find(name).is_some_and(|id| self.draft.solved().has_proved(id))
     }
 
     /// Records the result for a wanted property.
-    fn record(&self, name: &str, result: Result<Proof, SmtGap>) {
+    fn record(&mut self, name: &str, result: Result<Proof, SmtGap>) {
         let id = self.problem.subject.find(name).expect("no built-in lemma is wanted");
-        self.problem.solved.borrow_mut().results.insert(id, result);
+        self.draft.add(Fact::SmtResult(id, result));
     }
 
     /// Records the gap of a wanted property. If an open invariant would exclude its counterexample, then the gap of that
     /// invariant is the one to close, and takes its place.
-    fn record_gap(&self, name: &str, gap: SmtGap) {
+    fn record_gap(&mut self, name: &str, gap: SmtGap) {
         let earlier = match &gap {
             SmtGap::Open(_, open) if open.moment != Moment::Start => {
                 open.counterexample.as_ref().and_then(|found| self.gap_of_excluding(found))
@@ -111,7 +94,7 @@ impl<'w, 's> Worker<'w, 's> {
         for property in self.candidates().iter().filter(|it| it.is_invariant() && !it.is_proved) {
             if let SafetyGoal::Condition(error) = property.goal
                 && let Some(id) = subject.find(property.name)
-                && let Some(Err(gap @ SmtGap::Open(..))) = self.problem.solved.borrow().results.get(&id)
+                && let Some(Err(gap @ SmtGap::Open(..))) = self.draft.solved().results.get(&id)
                 && interpreter.holds(error, &found.state).ok()? != Ok(false)
             {
                 return Some(gap.clone());
@@ -147,13 +130,13 @@ impl<'w, 's> Worker<'w, 's> {
     fn candidates(&self) -> Vec<Property<'s>> {
         let subject = self.problem.subject;
         let certified =
-            subject.invariants().into_iter().filter(|(id, _)| self.problem.proved_lemma(*id).is_some());
+            subject.invariants().into_iter().filter(|(id, _)| self.draft.proved_lemma(*id).is_some());
         let certified = certified.map(|(id, _)| subject.properties[id.index()].name.as_str()).collect_vec();
 
         let mut candidates = Vec::new();
         for property in smt_properties(subject) {
             let decided =
-                self.tasks.iter().find(|task| task.property.name == property.name && task.decision.is_some());
+                self.draft.tasks().find(|task| task.property.name == property.name && !task.is_open());
             if decided.is_none_or(Task::is_proved) {
                 let is_proved =
                     decided.is_some() || certified.contains(&property.name) || self.has_proved(property.name);
@@ -178,10 +161,9 @@ impl<'w, 's> Worker<'w, 's> {
             Ok((lemmas, outcomes))
         })?;
 
-        let solved = &mut *self.problem.solved.borrow_mut();
         for (lemma, outcome) in lemmas.iter().zip_eq(outcomes) {
             if matches!(outcome, Outcome::Proved(_)) {
-                solved.lemmas.push(lemma.proved());
+                self.draft.add(Fact::SmtLemma(lemma.proved()));
             }
         }
         Ok(())
@@ -189,7 +171,7 @@ impl<'w, 's> Worker<'w, 's> {
 
     /// Records a result for each wanted property, which gets no lemmas but the proved ones.
     pub(super) fn check(&mut self, request: &Request) -> Result<(), Ending> {
-        let lemmas = self.problem.solved.borrow().lemmas.clone();
+        let lemmas = self.draft.solved().lemmas.clone();
         for (name, gap) in self.prove(request, &self.stated(request), &lemmas)? {
             if let SmtGap::Open(failing, open) = &gap {
                 self.note_steps(failing, open);
@@ -200,28 +182,26 @@ impl<'w, 's> Worker<'w, 's> {
     }
 
     /// Records the actions that do not preserve the property `name` as it is written.
-    fn note_steps(&self, name: &str, gap: &Gap) {
+    fn note_steps(&mut self, name: &str, gap: &Gap) {
         for moment in &gap.refuted {
             if let Moment::Step(action) = moment {
-                self.problem.note_not_preserved(name, &self.problem.subject.protocol.actions[*action].name);
+                self.draft.note_not_preserved(name, &self.problem.subject.protocol.actions[*action].name);
             }
         }
     }
 
-    /// Infers lemmas for the wanted properties that are `served`, and then proves all that it can. The `checked`
-    /// requests have failed without further lemmas.
+    /// Infers lemmas for the wanted properties that are `served`, and then proves all that it can.
     pub(super) fn infer(
         &mut self,
         inference: &mut Inference<'_>,
         request: &Request,
         served: &[String],
-        checked: &BTreeSet<Request>,
     ) -> Result<(), Ending> {
         let mut stated = self.stated(request);
         loop {
             self.budget.check()?;
             let flow = self.run(|solver, budget| Ok(inference.round(&stated, served, solver, budget)?))?;
-            self.problem.solved.borrow_mut().caps.extend(&inference.caps);
+            self.draft.add(Fact::SmtCaps(inference.caps.clone()));
             if flow.is_break() {
                 break;
             }
@@ -234,8 +214,8 @@ impl<'w, 's> Worker<'w, 's> {
         }
 
         // The gaps of this proof are not recorded, since they may be about lemmas that the user has never seen.
-        let is_new =
-            inference.lemmas.len() > self.problem.solved.borrow().lemmas.len() || !checked.contains(request);
+        let is_new = inference.lemmas.len() > self.draft.solved().lemmas.len()
+            || !self.draft.solved().checked.contains(request);
         if is_new && stated.iter().any(|property| request.wants(property)) {
             self.prove(request, &stated, &inference.lemmas)?;
         }
@@ -270,16 +250,15 @@ impl<'w, 's> Worker<'w, 's> {
     }
 
     /// Records the proof of a property. Its `premises` are positions in `stated` followed by `lemmas`, and all hold.
-    fn record_proof(&self, name: &str, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) {
-        self.problem.note_decided(name);
+    fn record_proof(&mut self, name: &str, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) {
+        self.draft.note_settled(name);
 
         let mut inferred = Vec::new();
         for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
             let lemma = &lemmas[position];
             inferred.push(lemma.text.clone());
-            let proved = &mut self.problem.solved.borrow_mut().lemmas;
-            if proved.iter().all(|known| known.text != lemma.text) {
-                proved.push(lemma.proved());
+            if self.draft.solved().lemmas.iter().all(|known| known.text != lemma.text) {
+                self.draft.add(Fact::SmtLemma(lemma.proved()));
             }
         }
 
@@ -303,7 +282,9 @@ impl<'w, 's> Worker<'w, 's> {
         let before = solver.work();
         let result = translating(self.budget, SAMPLES, |budget| task(solver, budget));
         charge(self.budget, solver.work() - before);
-        self.problem.solved.borrow_mut().version.clone_from(&solver.version.borrow());
+        if let Some(version) = solver.version.borrow().clone() {
+            self.draft.add(Fact::SmtVersion(version));
+        }
         result
     }
 }

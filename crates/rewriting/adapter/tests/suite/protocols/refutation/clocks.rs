@@ -6,7 +6,7 @@ use paramcheck_interface::{End, Options, Trace, Value};
 use paramcheck_rewriting_protocol::instance::{Instance, Representation, State, signature};
 use paramcheck_rewriting_protocol::model::Response;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_strategy::schedule::method_names;
+use paramcheck_rewriting_strategy::table::method_names;
 use paramcheck_rewriting_test_support::random::timers;
 use paramcheck_rewriting_unfolding::term::parse_term;
 use paramcheck_rewriting_unfolding::unfold::unfold;

@@ -59,8 +59,8 @@ fn proves(Generalized { protocol, definitions }: &Generalized, names: &[&str]) -
     let tuning = Tuning::new(&Options { max_states: Some(50), ..Options::default() }).unwrap();
     let storage = Storage::default();
     let problem = Problem::new(subject, &tuning, &storage);
-    let tasks = solve(&problem, &ids, None, &Budget::unlimited().with_work(WORK), &mut |_, _| {}).unwrap();
-    tasks.iter().all(|task| task.is_proved())
+    let known = solve(&problem, &ids, None, &Budget::unlimited().with_work(WORK), &mut |_, _| {}).unwrap();
+    ids.iter().all(|id| known.task(*id).is_proved())
 }
 
 fn prover(case: &Case) -> Findings {

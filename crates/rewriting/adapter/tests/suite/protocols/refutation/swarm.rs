@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Kind, Model, Options, Verdict};
-use paramcheck_rewriting_strategy::schedule::method_names;
+use paramcheck_rewriting_strategy::table::method_names;
 use paramcheck_rewriting_test_support::random::protocol::Fragment;
 use paramcheck_rewriting_test_support::{Context, random};
 use paramcheck_test_support::corpus;

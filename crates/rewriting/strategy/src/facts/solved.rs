@@ -4,15 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_lemmas::inference::{Cap, Lemma};
+use paramcheck_rewriting_smt::Property;
 
-use super::Problem;
+use super::Facts;
 use crate::task::{Proof, SmtGap};
 
 /// The first major version of Z3 that counts as current.
 const CURRENT_MAJOR_VERSION: u32 = 5;
 
 /// The results of Z3 on one problem.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Solved {
     /// The latest result for each property, whether or not it is selected.
     pub(crate) results: BTreeMap<PropertyId, Result<Proof, SmtGap>>,
@@ -22,6 +23,25 @@ pub(crate) struct Solved {
     pub(crate) caps: BTreeSet<Cap>,
     /// The version of the program, once it has replied.
     pub(crate) version: Option<String>,
+    /// The requests that a check as written would only repeat.
+    pub(crate) checked: BTreeSet<Request>,
+    /// The reason why the program is not started again.
+    pub(crate) unavailable: Option<SmtGap>,
+}
+
+/// The task of one run of Z3.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Request {
+    /// The names of the properties to prove.
+    pub(crate) wanted: Vec<String>,
+    /// The number of invariants that are proved already.
+    pub(crate) premises: usize,
+}
+
+impl Request {
+    pub(crate) fn wants(&self, property: &Property<'_>) -> bool {
+        self.wanted.iter().any(|name| name == property.name)
+    }
 }
 
 impl Solved {
@@ -34,15 +54,15 @@ impl Solved {
     }
 }
 
-impl Problem<'_> {
+impl Facts<'_> {
     /// Returns the limits that have kept the inference for Z3 from trying some lemmas.
     pub fn inference_caps(&self) -> BTreeSet<Cap> {
-        self.solved.borrow().caps.clone()
+        self.solved.caps.clone()
     }
 
     /// Returns the version of Z3, as in `4.8.12`, if it has run and a current version proves more.
     pub fn outdated_solver(&self) -> Option<String> {
-        let version = self.solved.borrow().version.clone()?;
+        let version = self.solved.version.clone()?;
         let major: u32 = version.split('.').next()?.parse().ok()?;
         (major < CURRENT_MAJOR_VERSION).then_some(version)
     }

@@ -1,22 +1,30 @@
-//! The views of a problem with parameters for its large numbers, and with `nat` for its large ranges: a further problem
-//! for each. This module only guesses the edits. The certificate checker applies them.
+//! A model with parameters for its large numbers, and with `nat` for its large ranges.
+//!
+//! The provers learn from small instances, which never fill a channel with `const CAPACITY = 500;`. With a parameter in
+//! place of 500, they do. A proof for all values of the parameter covers 500 too. A counterexample with a capacity of 2
+//! proves nothing, but the user may want to know about it.
+//!
+//! This module only guesses the edits. The certificate checker applies them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{Inclusion, Kind, Property};
+use paramcheck_interface::{Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_certificate::generalization::{Generalization, RANGES, Source};
+use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Statement};
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_search::encoded::{Run, Violated};
 use paramcheck_rewriting_search::pinning;
 use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_syntax::ast::Item;
 use paramcheck_rewriting_syntax::ast::data::Definition;
 use paramcheck_rewriting_syntax::print::{one_line, print};
 
-use super::{Problem, Storage};
-use crate::Tuning;
+use super::{Derivation, Obligation};
 
 /// The least value of a named constant that is replaced. The samples of the provers get beyond smaller ones.
 const LARGE_CONSTANT: i64 = 4;
@@ -27,68 +35,48 @@ const LARGE_NUMBER: i64 = 8;
 /// The maximum number of numbers, and of variables, that are tried.
 const MAX_CANDIDATES: usize = 8;
 
-/// The methods whose proofs are explained on the model's own rules and variables.
-const SKIPPED: [&str; 3] = ["sets", "recurrent-sets", "search/exhaustive"];
-
-/// The data that a [`GeneralizedView`] borrows.
-pub(super) struct Generalized {
-    generalization: Generalization,
+/// A generalized model, with the properties of the model. These are followed by [`RANGES`], if it has that.
+pub(crate) struct Generalized {
+    pub(super) generalization: Generalization,
     protocol: Protocol,
     properties: Vec<Property>,
     goals: Vec<Goal>,
     ideal_errors: BTreeMap<String, Expr>,
-    tuning: Tuning,
-    storage: Storage,
 }
 
-/// A generalized model, with the properties of the model. These are followed by [`RANGES`], if it has that.
-pub(crate) struct GeneralizedView<'s> {
-    pub(crate) generalization: &'s Generalization,
-    pub(crate) problem: Problem<'s>,
-}
+/// Returns the generalized models, the most general first.
+pub(crate) fn generalizations(
+    subject: Subject<'_>,
+    source: Source<'_>,
+    budget: &Budget,
+) -> Vec<Arc<Derivation>> {
+    // Either edit can also cost a proof, so each is tried alone too.
+    let widened = with_large_ranges(source, subject.protocol);
+    let both = with_large_numbers(source, &widened.ranges);
+    let mut guesses = vec![both, widened, with_large_numbers(source, &[])];
+    guesses.retain(|guess| *guess != Generalization::default());
 
-impl<'s> Problem<'s> {
-    /// Returns the generalized models, the most general first.
-    pub(crate) fn generalizations(&self, budget: &Budget) -> &[GeneralizedView<'s>] {
-        let view = |data: &'s Generalized| {
-            let Generalized { generalization, protocol, properties, goals, ideal_errors, tuning, storage } =
-                data;
-            let subject =
-                Subject { protocol, properties, goals, ideal_errors, trivial: None, ..self.subject };
-            GeneralizedView { generalization, problem: Problem::new(subject, tuning, storage) }
-        };
-        self.generalized.get_or_init(|| {
-            self.storage.generalized.get_or_init(|| self.generalize(budget)).iter().map(view).collect()
-        })
-    }
-
-    fn generalize(&self, budget: &Budget) -> Vec<Generalized> {
-        let Some(source) = self.source else { return Vec::new() };
-
-        // Either edit can also cost a proof, so each is tried alone too.
-        let widened = with_large_ranges(source, self.subject.protocol);
-        let both = with_large_numbers(source, &widened.ranges);
-        let mut guesses = vec![both, widened, with_large_numbers(source, &[])];
-        guesses.retain(|guess| *guess != Generalization::default());
-
-        let mut all = Vec::new();
-        for (position, guess) in guesses.iter().enumerate() {
-            if !guesses[..position].contains(guess) {
-                all.extend(self.lower(source, guess, budget));
-            }
+    let mut all = Vec::new();
+    for (position, guess) in guesses.iter().enumerate() {
+        if !guesses[..position].contains(guess)
+            && let Some(generalized) = Generalized::new(subject, source, guess, budget)
+        {
+            all.push(Arc::new(Derivation::Generalized(generalized.into())));
         }
-        all
     }
+    all
+}
 
+impl Generalized {
     /// Returns a generalized model, unless it lacks some property.
-    fn lower(
-        &self,
+    fn new(
+        parent: Subject<'_>,
         source: Source<'_>,
         generalization: &Generalization,
         budget: &Budget,
-    ) -> Option<Generalized> {
+    ) -> Option<Self> {
         let lowered = generalization.apply(source).ok()?;
-        let mut properties = self.subject.properties.to_vec();
+        let mut properties = parent.properties.to_vec();
         if let Some(ranges) = lowered.definitions.iter().find(|definition| definition.name == RANGES) {
             properties.push(Property::new(RANGES, Kind::Invariant, &ranges.formula, Inclusion::OnRequest));
         }
@@ -103,22 +91,55 @@ impl<'s> Problem<'s> {
         }
 
         let mut protocol = lowered.protocol;
-        let subject = Subject {
-            protocol: &protocol,
-            properties: &properties,
-            goals: &goals,
-            trivial: None,
-            ..self.subject
-        };
+        let subject =
+            Subject { protocol: &protocol, properties: &properties, goals: &goals, trivial: None, ..parent };
         if let Some(pinned) = pinning::choose(subject, budget) {
             protocol = protocol.with_pinned(pinned);
         }
+        Some(Generalized {
+            generalization: generalization.clone(),
+            protocol,
+            properties,
+            goals,
+            ideal_errors,
+        })
+    }
 
-        let mut tuning = self.tuning.clone();
-        tuning.skipped.extend(SKIPPED.map(str::to_owned));
-        let generalization = generalization.clone();
-        let storage = Storage::default();
-        Some(Generalized { generalization, protocol, properties, goals, ideal_errors, tuning, storage })
+    pub(super) fn subject<'s>(&'s self, parent: Subject<'s>) -> Subject<'s> {
+        let Generalized { protocol, properties, goals, ideal_errors, .. } = self;
+        Subject { protocol, properties, goals, ideal_errors, trivial: None, ..parent }
+    }
+
+    /// Returns `fault`, followed by the property that stands for the one with this `name`.
+    pub(super) fn obligations(&self, name: &str) -> Vec<Obligation> {
+        let mut obligations = Vec::new();
+        for name in [FAULT, self.generalization.obligation(name)] {
+            let position = self.properties.iter().position(|property| property.name == name);
+            let property = PropertyId::new(position.expect("the generalized model has all obligations"));
+            obligations.push(Obligation { model: 0, property });
+        }
+        obligations
+    }
+
+    /// Returns the value that a counterexample has in place of each number of the model.
+    pub(super) fn numbers_in(&self, parent: Subject<'_>, found: &Violated) -> BTreeMap<i64, i64> {
+        let subject = self.subject(parent);
+        let instance =
+            subject.represented(&found.net, Some(found.representation.clone()), &Budget::unlimited());
+        let instance = instance.expect("the search has laid out this instance");
+        let initial = match &found.run {
+            Run::Steps(steps) => &steps.initial,
+            Run::Lasso(refutation) => &refutation.lasso.run.initial,
+        };
+
+        let mut numbers = BTreeMap::new();
+        for &id in &subject.protocol.parameters.variables {
+            if let Some(number) = self.generalization.parameters.get(&subject.protocol.variables[id].name) {
+                let slot = instance.slot(id, None, &[]).expect("a parameter has a slot");
+                numbers.insert(*number, initial[slot]);
+            }
+        }
+        numbers
     }
 }
 

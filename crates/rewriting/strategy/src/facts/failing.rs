@@ -7,10 +7,10 @@ use paramcheck_base::index::Idx;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 
-use super::Problem;
+use super::Facts;
 
-/// The record of a [`Problem`]. Steps are given by their names.
-#[derive(Default)]
+/// The record of one problem. Steps are given by their names.
+#[derive(Clone, Default)]
 pub(super) struct Failures {
     /// The steps of the diagnoses so far.
     steps: BTreeMap<PropertyId, BTreeSet<String>>,
@@ -32,74 +32,39 @@ pub struct FailingSteps {
 }
 
 /// A step that a survey has not proved to preserve an invariant.
-pub(crate) struct SurveyedStep<'a> {
-    /// The name of the invariant, or of `fault`.
-    pub(crate) invariant: &'a str,
+#[derive(Clone)]
+pub(crate) struct SurveyedStep {
+    /// The invariant, or `fault`.
+    pub(crate) invariant: PropertyId,
     pub(crate) step: String,
-    /// Whether it has a counterexample to induction, as for [`Problem::note_not_preserved`].
+    /// Whether it has a counterexample to induction, as for [`Fact::NotPreserved`](super::Fact::NotPreserved).
     pub(crate) fails: bool,
 }
 
-impl Problem<'_> {
-    /// Records that `step` does not preserve `invariant`, which may be `fault`. An action is named by its `name`.
-    ///
-    /// The reference semantics must have confirmed a counterexample to induction whose state satisfies all invariants that
-    /// are not known to be violated.
-    pub(crate) fn note_not_preserved(&self, invariant: &str, step: &str) {
-        if let Some(id) = self.subject.find(invariant) {
-            self.failures.borrow_mut().steps.entry(id).or_default().insert(step.to_owned());
-        }
+impl Failures {
+    pub(super) fn add_step(&mut self, invariant: PropertyId, step: String) {
+        self.steps.entry(invariant).or_default().insert(step);
     }
 
-    /// Records the result of a survey of all invariants, in place of the last one.
-    pub(crate) fn note_survey<'a>(&self, steps: impl IntoIterator<Item = SurveyedStep<'a>>) {
-        let surveyed = &mut self.failures.borrow_mut().surveyed;
-        surveyed.clear();
+    pub(super) fn replace_survey(&mut self, steps: Vec<SurveyedStep>) {
+        self.surveyed.clear();
         for SurveyedStep { invariant, step, fails } in steps {
-            if let Some(id) = self.subject.find(invariant) {
-                *surveyed.entry(id).or_default().entry(step).or_default() |= fails;
-            }
+            *self.surveyed.entry(invariant).or_default().entry(step).or_default() |= fails;
         }
     }
 
-    /// Records that a property has been proved or refuted, even if it has no task. Its steps are then no longer listed.
-    pub(crate) fn note_decided(&self, property: &str) {
-        self.failures.borrow_mut().decided.extend(self.subject.find(property));
+    pub(super) fn settle(&mut self, id: PropertyId) {
+        self.decided.insert(id);
     }
+}
 
-    /// Adds the record of a problem with the same properties and steps, such as the one without counters.
-    pub(crate) fn copy_failures(&self, other: &Problem<'_>) {
-        let found = other.failures.borrow();
-        let name = |id: &PropertyId| &other.subject.properties[id.index()].name;
-        for (id, steps) in &found.steps {
-            for step in steps {
-                self.note_not_preserved(name(id), step);
-            }
-        }
-        for id in &found.decided {
-            self.note_decided(name(id));
-        }
-
-        let mut surveyed = Vec::new();
-        for (id, steps) in &found.surveyed {
-            let copy = |(step, fails): (&String, &bool)| SurveyedStep {
-                invariant: name(id),
-                step: step.clone(),
-                fails: *fails,
-            };
-            surveyed.extend(steps.iter().map(copy));
-        }
-        if !surveyed.is_empty() {
-            self.note_survey(surveyed);
-        }
-    }
-
+impl Facts<'_> {
     /// Returns the failing steps for the result of the property `id`, in source order.
     ///
     /// Each of the `selected` properties gets its own. The first open invariant or deadlock among them also gets those of
     /// the other invariants and of `fault`, so that no line is repeated. If there is none, `fault` gets them.
     pub fn failing_steps(&self, id: PropertyId, selected: &[PropertyId]) -> Vec<FailingSteps> {
-        let failures = self.failures.borrow();
+        let failures = &self.failures;
         let is_open = |id: PropertyId| !failures.decided.contains(&id);
         let is_condition =
             |id: PropertyId| matches!(self.subject.goals[id.index()], Goal::Safety(Violation::Condition(_)));
