@@ -32,6 +32,13 @@ pub(crate) mod rounds {
     pub(crate) const PREMISE_ROUNDS: usize = 3;
 }
 
+/// The proofs by recurrent sets.
+pub(crate) mod recurrent_sets {
+    /// If dropping transitions is slow, the attempt with all transitions gets this much work before it, until it has failed
+    /// once. Each of the two has proofs that the other lacks, so more would cost proofs by dropping.
+    pub(crate) const THOROUGH_WORK: u64 = 1_200;
+}
+
 /// The searches of single instances.
 pub(crate) mod probes {
     /// One instance gets one of this many parts of the limit on states.

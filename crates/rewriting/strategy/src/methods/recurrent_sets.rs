@@ -27,6 +27,7 @@ use crate::facts::{Draft, Fact};
 use crate::methods::{Input, SingleMethod, over_inputs};
 use crate::table::parts::{RECURRENT_CONE, RECURRENT_CONTROL, RECURRENT_DROPPING};
 use crate::task::{Obstacle, Proof, RecurrenceProof, Target};
+use crate::tuning::recurrent_sets::THOROUGH_WORK;
 use crate::turn::Ending;
 use crate::views::{LiveView, Problem};
 use crate::work::{EXPANSION, RECURRENT_SETS, metered, translating};
@@ -43,6 +44,7 @@ pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> SingleMethod<'p, 's> {
 fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> SingleMethod<'p, 's> {
     let mut search = None;
     let mut proved = Vec::new();
+    let mut first = First::Dropping;
     Box::new(move |target, draft, turn| {
         let Goal::Temporal(temporal) = target.goal else {
             unreachable!("the method is for liveness properties")
@@ -52,7 +54,7 @@ fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> SingleM
                 Some(current) => current,
                 none => none.insert(Search::new(problem, property, case, variables, turn.budget)?),
             };
-            let outcome = current.resume(target, draft, turn.budget)?;
+            let outcome = current.resume(target, draft, &mut first, turn.budget)?;
             search = None;
             Ok::<_, Ending>(outcome)
         };
@@ -83,6 +85,17 @@ enum Outcome {
     Proved(RecurrenceProof),
     /// The property itself has this counterexample.
     Violated(Box<Violated>),
+}
+
+/// The attempt that comes first for a case, after the brief one. No attempt can be resumed, so one that outlasts each turn
+/// would keep the other from ever running.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum First {
+    Dropping,
+    /// The end of a turn has interrupted the attempt that drops transitions.
+    Thorough,
+    /// The thorough attempt has then failed too.
+    DroppingForGood,
 }
 
 /// The search for a proof of a property, or of one of its cases.
@@ -130,10 +143,12 @@ impl<'p, 's> Search<'p, 's> {
         })
     }
 
+    /// Goes on with the attempts, and updates the choice of the `first` one.
     fn resume(
         &mut self,
         target: Target<'_>,
         draft: &mut Draft<'_>,
+        first: &mut First,
         budget: &Budget,
     ) -> Result<Outcome, Ending> {
         while let Some(level) = self.weaker.front().cloned() {
@@ -154,9 +169,23 @@ impl<'p, 's> Search<'p, 's> {
         let granted = granted(self.problem.subject.fairness, &self.problem.subject.protocol.fairness);
         let mut status = Status::Unknown(None);
         while let (Some(&approach), Status::Unknown(_)) = (self.early.front(), &status) {
+            if approach == Approach::Dropping && *first == First::Thorough {
+                status = budget.bounded(THOROUGH_WORK, |budget| {
+                    self.attempt(target, draft, &granted, Approach::Thorough, budget)
+                })?;
+                if !matches!(status, Status::Unknown(_)) {
+                    break;
+                }
+                budget.check()?;
+                *first = First::DroppingForGood;
+            }
+
             let work = if approach == Approach::Brief { WORK_BEFORE } else { u64::MAX };
             status =
                 budget.bounded(work, |budget| self.attempt(target, draft, &granted, approach, budget))?;
+            if approach == Approach::Dropping && *first == First::Dropping && budget.work.left() == 0 {
+                *first = First::Thorough;
+            }
             if let Status::Unknown(_) = status {
                 budget.check()?;
                 self.early.pop_front();
