@@ -1,7 +1,7 @@
 //! The edits of a model whose proofs carry over to the model.
 //!
-//! A derivation answers two questions about a property of the parent model. Which *obligations* imply it? And how do
-//! their proofs become its proof? For `mutex` and a generalized model, the obligations are `fault` and `mutex` of that
+//! A derivation says which *obligations* imply a property of the parent model, and how
+//! their proofs become its proof. For `mutex` and a generalized model, the obligations are `fault` and `mutex` of that
 //! model, and [`Derivation::lift`] wraps their two proofs in [`Proof::Generalized`].
 //!
 //! A derivation runs no method. The scheduler makes each of its models a problem, and treats that like the user's own.

@@ -263,7 +263,8 @@ impl<'s> Facts<'s> {
             }
             Fact::SmtLemma(lemma) => self.solved_mut().lemmas.push(lemma),
             Fact::SmtChecked(request) => {
-                self.solved_mut().checked.insert(request);
+                let solved = self.solved_mut();
+                solved.checked.insert(request, solved.lemmas.len());
             }
             Fact::SmtCaps(caps) => self.solved_mut().caps.extend(caps),
             Fact::SmtVersion(version) => self.solved_mut().version = Some(version),

@@ -41,6 +41,8 @@ pub(crate) mod parts {
     /// Proposing orders needs samples, and most proofs need no order.
     pub(crate) const RANKING_ORDERS: Part = Part { name: "ranking/orders", first_round: 2 };
     pub(crate) const RANKING_PLAIN: Part = Part { name: "ranking/plain", first_round: 0 };
+    pub(crate) const Z3_LAWS: Part = Part { name: "z3/laws", first_round: 0 };
+    pub(crate) const Z3_PATHS: Part = Part { name: "z3/paths", first_round: 0 };
     /// IC3 takes as long as a hard proof.
     pub(crate) const PROBE_IC3: Part = Part { name: "probe/ic3", first_round: LAST_ROUND };
 }
@@ -198,7 +200,7 @@ table! {
         names: &["z3"],
         role: Role::Solver, properties: Properties::All, share: Some(20), first_round: 1, lag: Lag::None,
         runs_on: &[Model, Conjectures, Generalized],
-        parts: &[],
+        parts: &[parts::Z3_LAWS, parts::Z3_PATHS],
         start: Joint(z3::with_inference),
     },
 

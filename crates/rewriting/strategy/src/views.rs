@@ -7,6 +7,7 @@
 //! | --- | --- |
 //! | instances | the nets of the trivial expansion, or else guarded commands |
 //! | a system without variables | the trivial expansion, or else an expansion for one property |
+//! | the architecture | the table of facts about the links of every instance |
 //! | a theory | the translation of the model; `guides` add history variables and hints to it |
 //!
 //! An edit of the model is no view, but a [further problem](crate::derivation).
@@ -33,7 +34,9 @@ use std::sync::Arc;
 
 use elsa::{FrozenMap, FrozenVec};
 use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_architecture::{Table, tested_relations};
 use paramcheck_rewriting_certificate::generalization::Source;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_ranking::orders::Order;
@@ -50,6 +53,7 @@ use crate::derivation::{Derivation, ProblemKind};
 use crate::facts::Facts;
 use crate::table::parts::SEARCH_EXHAUSTIVE;
 use crate::turn::Ending;
+use crate::work::{SETS, translating};
 
 /// A value that is computed once, unless the allowance ends first.
 struct Lazy<T>(OnceCell<Result<T, Ending>>);
@@ -76,6 +80,7 @@ impl<T> Lazy<T> {
 /// The translations that the views of a [`Problem`] borrow.
 #[derive(Default)]
 pub struct Storage {
+    architecture: Lazy<Table>,
     orders: Lazy<Vec<Order>>,
     /// The extended models for some safety properties.
     safety_guides: FrozenMap<Additions, Vec<Guide>>,
@@ -162,6 +167,16 @@ impl<'s> Problem<'s> {
     /// Returns the totals that are searched in order.
     pub fn sizes(&self) -> RangeInclusive<usize> {
         self.sizes.get_or_init(|| searched_sizes(self.subject.protocol)).clone()
+    }
+
+    /// Returns the facts about the architecture.
+    pub(crate) fn architecture(&self, budget: &Budget) -> Result<&'s Table, Ending> {
+        let Subject { protocol, goals, .. } = self.subject;
+        let build = |budget: &Budget| {
+            let conditions = goals.iter().flat_map(Goal::conditions);
+            Table::new(protocol, &tested_relations(protocol, conditions), budget)
+        };
+        self.storage.architecture.get(|| Ok(translating(budget, SETS, build)?))
     }
 
     pub(crate) fn arithmetic(&self) -> Arithmetic {

@@ -33,7 +33,7 @@ const MAX_AUTOMATA: usize = 8;
 const BY_TYPES: &str = "by the types";
 
 /// The method of a proof that no state at all violates the property.
-const NO_INVARIANT: &str = "no invariant needed";
+pub(super) const NO_INVARIANT: &str = "no invariant needed";
 
 /// Returns the result for a proof for all sizes, and completes its `evidence`.
 pub(crate) fn result(
@@ -86,8 +86,8 @@ pub(crate) fn result(
             evidence.explanation.insert(0, premises);
             result
         }
-        task::Proof::Smt { stated, inferred } => {
-            evidence.explanation = smt::explanation(model, stated, inferred);
+        task::Proof::Smt { stated, inferred, facts } => {
+            evidence.explanation = smt::explanation(model, stated, inferred, facts);
             new(smt::proof())
         }
         task::Proof::Exhaustive(proof) => {

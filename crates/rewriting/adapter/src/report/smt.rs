@@ -17,6 +17,7 @@ use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_text::reading::excerpt;
 
 use super::induction;
+use super::proofs::NO_INVARIANT;
 use crate::analysis::obstacles::ExaminedSmt;
 use crate::model::{RewritingModel, words};
 
@@ -34,7 +35,10 @@ pub(crate) fn proof() -> Proof {
 
 /// Returns the method of a proof that assumes these `lemmas`, which Z3 has proved.
 pub(crate) fn given(proof: &Proof, lemmas: &[String]) -> Proof {
-    let method = format!("{}; {} by Z3", proof.method, quoted(lemmas));
+    let method = match proof.method.as_str() {
+        NO_INVARIANT => format!("no further invariant needed; {} by Z3", quoted(lemmas)),
+        method => format!("{method}; {} by Z3", quoted(lemmas)),
+    };
     Proof { method, checked_by: CheckedBy::OtherVerifier, ..proof.clone() }
 }
 
@@ -42,8 +46,14 @@ pub(super) fn quoted(names: &[String]) -> String {
     words::listed(&Vec::from_iter(names.iter().map(|name| format!("`{name}`"))))
 }
 
-/// Explains a proof that assumes the `stated` invariants of the model, and some `inferred` formulas.
-pub(crate) fn explanation(model: &RewritingModel, stated: &[String], inferred: &[String]) -> Vec<String> {
+/// Explains a proof that assumes the `stated` invariants of the model, some `inferred` formulas, and some `facts` about
+/// the architecture.
+pub(crate) fn explanation(
+    model: &RewritingModel,
+    stated: &[String],
+    inferred: &[String],
+    facts: &[String],
+) -> Vec<String> {
     let names = (1..).map(|number| format!("lemma{number}")).filter(|name| model.find(name).is_none());
     let mut lines = Vec::from_iter(names.zip(inferred).map(|(name, formula)| lemma(model, &name, formula)));
     let premises = match (stated.is_empty(), inferred.is_empty()) {
@@ -53,6 +63,12 @@ pub(crate) fn explanation(model: &RewritingModel, stated: &[String], inferred: &
         (false, false) => format!("from these lemmas, together with {}", quoted(stated)),
     };
     lines.push(format!("// Z3 has proved the property {premises}; there is no certificate"));
+    if !facts.is_empty() {
+        lines.push(
+            "// It was given these facts about the architecture, which hold in every instance:".to_owned(),
+        );
+        lines.extend(facts.iter().map(|fact| format!("//   {fact}")));
+    }
     lines
 }
 

@@ -15,6 +15,7 @@ mod export;
 mod forged_cases;
 mod induction;
 mod inference;
+mod installed;
 mod known;
 mod meaning;
 mod metamorphic;

@@ -30,7 +30,6 @@ use paramcheck_rewriting_rules::live::Fairness;
 pub use paramcheck_rewriting_rules::rule::LinkId;
 use paramcheck_rewriting_rules::rule::{self, RuleId};
 use paramcheck_rewriting_rules::system::System;
-use paramcheck_rewriting_syntax::ast::data::Part;
 pub use paramcheck_rewriting_syntax::ast::data::Topology;
 pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
 use paramcheck_text::source::Span;
@@ -213,23 +212,8 @@ pub struct Override {
     pub atoms: Vec<(RuleId, rule::VariableId)>,
     /// The variables and their initial values.
     pub values: Vec<(VariableId, Initial)>,
-    /// The number of the part of the model's shape that has the brackets, unless they are in a rule.
-    pub part: Option<usize>,
     /// The position of the atom.
     pub span: Span,
-}
-
-/// A part of a shape that has exactly one component.
-#[derive(Clone, Copy, Debug)]
-pub struct SinglePart {
-    /// The component type.
-    pub ty: TypeId,
-    /// The position of its initial values in [`Protocol::overrides`], if it has any.
-    pub brackets: Option<usize>,
-    /// On a line or a ring, the number of components to its left, if that is the same in all instances.
-    pub to_the_left: Option<usize>,
-    /// Likewise, the number to its right.
-    pub to_the_right: Option<usize>,
 }
 
 /// An action. A transition `a -> b` without a port is the action whose first parameter is `self`, whose guard
@@ -390,29 +374,6 @@ impl Protocol {
         // The body of another link may apply it to further pairs.
         let has_only_edges = self.architecture.rules.iter().all(|rule| rule.applications(link).all_equal());
         (is_listed && has_only_edges).then_some(shape.topology)
-    }
-
-    /// Returns the parts of the model's shape that are written without `many`.
-    pub fn single_parts(&self) -> Vec<SinglePart> {
-        let Some(shape) = &self.names.shape else { return Vec::new() };
-        let is_linear = matches!(shape.topology, Topology::Line | Topology::Ring);
-        let count =
-            |parts: &[Part]| (is_linear && parts.iter().all(|part| !part.is_many)).then_some(parts.len());
-
-        let mut singles = Vec::new();
-        for (position, part) in shape.parts.iter().enumerate().filter(|(_, part)| !part.is_many) {
-            let types = &self.architecture.types;
-            singles.push(SinglePart {
-                ty: types
-                    .indices()
-                    .find(|ty| types[*ty].name == part.name.text)
-                    .expect("lowering has resolved the type"),
-                brackets: self.overrides.iter().position(|brackets| brackets.part == Some(position)),
-                to_the_left: count(&shape.parts[..position]),
-                to_the_right: count(&shape.parts[position + 1..]),
-            });
-        }
-        singles
     }
 
     /// Whether `variable` is the `state` of a component type.

@@ -7,7 +7,7 @@ use paramcheck_text::list::list_items;
 
 use crate::model::notation::{DataType, Elements, Parameter, field_named};
 use crate::model::variants::{Flat, VariantType};
-use crate::model::{ActionId, Domain, FLAG, Local, NONE, Protocol, Type, VariableId};
+use crate::model::{ActionId, Domain, FLAG, Initial, Local, NONE, Override, Protocol, Type, VariableId};
 
 /// Formats indices in brackets, unless there are none.
 pub(crate) fn subscript(indices: &[String]) -> String {
@@ -182,6 +182,44 @@ impl Protocol {
             Domain::Empty => return "none".to_owned(),
         };
         if ty.is_optional { name + "?" } else { name }
+    }
+
+    /// Writes the atom with the brackets at this position of the overrides, such as `Node[root = true]`. If several atoms
+    /// look the same, they are numbered in the order of the text.
+    pub fn mark_name(&self, mark: usize) -> Option<String> {
+        let text = self.brackets(&self.overrides[mark])?;
+        let mut alike = self
+            .overrides
+            .iter()
+            .positions(|other| self.brackets(other).as_ref() == Some(&text))
+            .collect_vec();
+        if alike.len() == 1 {
+            return Some(text);
+        }
+        alike.sort_by_key(|other| self.overrides[*other].span.start);
+        let number = alike.iter().position(|other| *other == mark)? + 1;
+        Some(format!("{text} (occurrence {number})"))
+    }
+
+    /// Returns `None` for the brackets of a value sort, which the user has not written.
+    fn brackets(&self, brackets: &Override) -> Option<String> {
+        let mut owner = None;
+        let mut values = Vec::new();
+        for (id, initial) in &brackets.values {
+            let variable = &self.variables[*id];
+            let value = match initial {
+                Initial::Any => "any".to_owned(),
+                Initial::OneOf(all) => {
+                    all.iter().map(|value| self.constant_name(&variable.ty, *value)).join(" | ")
+                }
+                Initial::Owner => "self".to_owned(),
+                Initial::Number(number) => number.to_string(),
+                Initial::Neighbor(_) => return None,
+            };
+            owner = variable.owner;
+            values.push(if self.is_state(*id) { value } else { format!("{} = {value}", variable.name) });
+        }
+        Some(format!("{}[{}]", self.architecture.types[owner?].name, values.join(", ")))
     }
 
     /// Formats a value of a finite type.

@@ -453,8 +453,10 @@ impl Claims {
             premises.push(premise(Inference::Lemma(position), &lemma.formula, price));
         }
 
-        for (position, (_, clause)) in self.clauses.iter().enumerate() {
-            premises.push(premise(Inference::Clause(position), clause, 1));
+        // No refutation has asked for the clauses of the table, so they come last.
+        for (position, (id, clause)) in self.clauses.iter().enumerate() {
+            let price = if search.table.as_ref().is_some_and(|table| table.contains(id)) { 5 } else { 1 };
+            premises.push(premise(Inference::Clause(position), clause, price));
         }
 
         // Background axioms about other fields would only introduce needless terms.

@@ -93,6 +93,12 @@ pub trait DirectEngine {
 
     /// Tries to prove that no instance satisfies `abstraction`, within `budget`. Returns the number of the certificate.
     fn refute(&mut self, theory: &Theory, abstraction: &Abstraction, budget: &Budget) -> Option<usize>;
+
+    /// Returns the universal facts of the architecture's table, each as the cube that no instance has.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    fn table(&mut self, theory: &Theory, budget: &Budget) -> Result<Vec<Cube>, Stop>;
 }
 
 /// The result of [`DirectEngine::decide`].

@@ -21,7 +21,7 @@ use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::proof::{Inference, Proof, Provenance};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
-use paramcheck_rewriting_protocol::model::{Domain, Initial, Relation};
+use paramcheck_rewriting_protocol::model::{Domain, Relation};
 use paramcheck_rewriting_protocol::print::StoredText;
 use paramcheck_rewriting_rules::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_translation::theory::{Source, Translation};
@@ -142,14 +142,7 @@ impl<'a> Printer<'a> {
 
         // The shapes with values are facts of arithmetic.
         shapes.retain(|cube| !cube.sorts.iter().any(|sort| self.is_value_sort(*sort)));
-        let conjunction = if lines.is_empty() { "uses" } else { "and" };
-        let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
-        lines.extend((!shapes.is_empty()).then(|| {
-            format!(
-                "// {conjunction} {} {noun} about the topology, proved by the direct engine",
-                shapes.len()
-            )
-        }));
+        lines.extend(Printer { theory: &self.decoded_theory(), ..*self }.shapes(&shapes));
         lines.extend(self.links(proof));
         lines.extend(self.splits(proof));
         if lines.is_empty() && proof.lemmas().is_empty() {
@@ -161,6 +154,8 @@ impl<'a> Printer<'a> {
                 .contains(&Inference::Axiom);
             let reason = if uses_axiom && !self.is_arithmetic_only(&self.theory.axiom()) {
                 "the property follows from `init`, for the variables that no step changes"
+            } else if !self.translation.protocol.excluded.is_empty() {
+                "the property holds in every state that satisfies these invariants"
             } else {
                 "the property holds in every state, reachable or not"
             };
@@ -206,6 +201,32 @@ impl<'a> Printer<'a> {
         if omitted > 0 {
             let noun = if omitted == 1 { "clause" } else { "clauses" };
             lines.push(format!("// not shown: {omitted} {noun} that the language cannot express"));
+        }
+        lines
+    }
+
+    /// Returns the comments for the clauses about the architecture. Those about interactions are only counted.
+    fn shapes(&self, shapes: &[&Cube]) -> Vec<String> {
+        let mut named = Vec::new();
+        for &cube in shapes {
+            let mut unmarked = cube.clone();
+            unmarked.literals.retain(|(atom, _)| self.brackets(atom.field).is_none());
+            if self.is_expressible(&unmarked) {
+                named.push(cube.clone());
+            }
+        }
+
+        let mut lines = Vec::new();
+        if !named.is_empty() {
+            lines.push(
+                "// It uses these facts about the architecture, which hold in every instance:".to_owned(),
+            );
+            lines.extend(self.invariants(&named).into_iter().map(|text| format!("//   {text}")));
+        }
+        let others = shapes.len() - named.len();
+        if others > 0 {
+            let noun = if others == 1 { "fact" } else { "facts" };
+            lines.push(format!("// not shown: {others} {noun} about the interactions in the rules"));
         }
         lines
     }
@@ -328,28 +349,11 @@ impl<'a> Printer<'a> {
     fn brackets(&self, relation: FieldId) -> Option<String> {
         let protocol = self.translation.protocol;
         let Meaning::Bound(uses) = &self.theory.fields[relation].meaning else { return None };
-        let brackets = protocol.overrides.iter().find(|brackets| {
+        let mark = protocol.overrides.iter().position(|brackets| {
             let created = brackets.atoms.iter().map(|&(rule, created)| (rule, vec![created]));
             created.sorted().dedup().collect_vec() == *uses
         })?;
-
-        let mut owner = None;
-        let mut values = Vec::new();
-        for (id, initial) in &brackets.values {
-            let variable = &protocol.variables[*id];
-            let value = match initial {
-                Initial::Any => "any".to_owned(),
-                Initial::OneOf(all) => {
-                    all.iter().map(|value| protocol.constant_name(&variable.ty, *value)).join(" | ")
-                }
-                Initial::Owner => "self".to_owned(),
-                Initial::Number(number) => number.to_string(),
-                Initial::Neighbor(_) => return None,
-            };
-            owner = variable.owner;
-            values.push(if protocol.is_state(*id) { value } else { format!("{} = {value}", variable.name) });
-        }
-        Some(format!("{}[{}]", protocol.architecture.types[owner?].name, values.join(", ")))
+        protocol.mark_name(mark)
     }
 
     /// Writes a literal. `used` components have a name.

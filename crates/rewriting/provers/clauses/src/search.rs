@@ -16,6 +16,7 @@ mod reliability;
 use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
+use std::ops::Range;
 
 use itertools::Itertools;
 use log::debug;
@@ -195,6 +196,8 @@ pub(crate) struct Search<'a> {
     /// The greatest work on one obligation that the log has reported.
     pub(crate) most_work: Cell<u64>,
     direct_engine: Box<dyn DirectEngine + 'a>,
+    /// The clauses that come from the table of the architecture, once it has been imported.
+    pub(crate) table: Option<Range<ClauseId>>,
     clauses: IndexVec<ClauseId, Clause>,
     bad_cubes: IndexVec<ToBlockId, BadCube>,
     /// The invariants and the axioms that covers may use.
@@ -243,6 +246,7 @@ impl<'a> Search<'a> {
             names,
             most_work: Cell::new(0),
             direct_engine,
+            table: None,
             clauses: IndexVec::new(),
             bad_cubes: IndexVec::new(),
             live: Vec::new(),

@@ -11,13 +11,15 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::instance::{Instance, reference};
-use paramcheck_rewriting_protocol::model::{Domain, Initial, Local, LocalId, Protocol, VariableId};
-use paramcheck_rewriting_ranking::Graph;
+use paramcheck_rewriting_protocol::model::{Domain, Expr, Initial, Local, LocalId, Protocol, VariableId};
+use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
+use paramcheck_rewriting_ranking::{Graph, Samples};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_translation::counters::Equation;
 use paramcheck_rewriting_translation::theory::MAX_VALUES;
 
 use self::features::{Feature, read_text};
+use crate::inference::neighborhood;
 pub use crate::tuning::conditions::MAX_WIDTH;
 pub use crate::tuning::features::MAX_FEATURES;
 
@@ -108,6 +110,30 @@ pub fn guess(
         }
     }
     Ok(None)
+}
+
+/// Returns the equations that say that a number of a component counts some of its neighbors, each with that number.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn over_neighbors(
+    protocol: &Protocol,
+    samples: &Samples<'_>,
+    budget: &Budget,
+) -> Result<BTreeMap<VariableId, String>, Stop> {
+    let mut equations = BTreeMap::new();
+    if protocol.architecture.links.is_empty() {
+        return Ok(equations);
+    }
+    for law in neighborhood::laws(protocol, samples, budget)? {
+        if law.invariant.contains(&Expr::is_count)
+            && let Some(text) = Printer::new(protocol, &[]).text(&law.invariant, Precedence::Binder)
+            && Equation::parse(protocol, &text).is_ok()
+        {
+            equations.insert(law.number, text);
+        }
+    }
+    Ok(equations)
 }
 
 impl<'a> Table<'a> {

@@ -4,10 +4,13 @@
 //! Each round adds a lemma that fits the samples and excludes a counterexample. If there is none, the counterexample
 //! becomes a sample, and its property is dropped. The lemmas are proved afterward, so this module is not trusted.
 //!
-//! A lemma is one of the `laws` or the `clauses` over the `table` of one of the `scopes`.
+//! A lemma is one of the `laws` or the `clauses` over the `table` of one of the `scopes`, in the order of `choice`. The laws of a `neighborhood` are
+//! needed by most proofs about links, so they are proposed first, without any counterexample.
 
+mod choice;
 mod clauses;
 mod laws;
+pub(crate) mod neighborhood;
 mod scopes;
 mod table;
 
@@ -16,8 +19,8 @@ use std::ops::ControlFlow;
 
 use itertools::Itertools;
 use log::info;
-use paramcheck_base::comparison::Comparison;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_architecture as architecture;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{BUILT_IN_LEMMA, Expr, Protocol};
@@ -31,10 +34,8 @@ use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::unfold;
 use rustc_hash::FxHashMap;
 
-use self::laws::Program;
-use self::scopes::Vocabulary;
+use self::scopes::{Vocabulary, edges};
 use self::table::Table;
-use crate::span::Row;
 
 /// The maximum number of rounds. Most proofs need two or three.
 const MAX_ROUNDS: Cap = Cap { items: "rounds", maximum: 30 };
@@ -73,6 +74,8 @@ pub struct Lemma {
     ideal: Expr,
     error: Expr,
     is_proved: bool,
+    /// The positions of the facts about the architecture that its proof was given.
+    pub facts: BTreeSet<usize>,
 }
 
 impl Lemma {
@@ -80,7 +83,13 @@ impl Lemma {
     pub(crate) fn new(protocol: &Protocol, invariant: Expr) -> Option<Lemma> {
         let text = Printer::new(protocol, &[]).text(&invariant, Precedence::Binder)?;
         let ideal = invariant.negated();
-        Some(Lemma { text, error: protocol.encoded(&ideal, &[])?, ideal, is_proved: false })
+        Some(Lemma {
+            text,
+            error: protocol.encoded(&ideal, &[])?,
+            ideal,
+            is_proved: false,
+            facts: BTreeSet::new(),
+        })
     }
 
     /// Returns it as a property, whose name is its text.
@@ -93,9 +102,9 @@ impl Lemma {
         }
     }
 
-    /// Returns a copy that needs no further proof.
-    pub fn proved(&self) -> Lemma {
-        Lemma { is_proved: true, ..self.clone() }
+    /// Returns a copy that needs no further proof. Its proof was given these `facts` about the architecture.
+    pub fn proved(&self, facts: BTreeSet<usize>) -> Lemma {
+        Lemma { is_proved: true, facts, ..self.clone() }
     }
 
     fn is_violated(&self, interpreter: &Interpreter<'_>, state: &State) -> bool {
@@ -129,7 +138,10 @@ impl<T: Into<SolverFailure>> From<T> for Failure {
 /// The state of one search for lemmas. It works in rounds, between which it can pause.
 pub struct Inference<'a> {
     protocol: &'a Protocol,
+    architecture: &'a architecture::Table,
     signature: Signature,
+    /// The samples, once they are needed.
+    samples: Option<Samples<'a>>,
     /// The ideal error conditions of the model, from which lemmas take their comparisons and sums.
     errors: Vec<&'a Expr>,
     /// The lemmas so far.
@@ -141,7 +153,11 @@ pub struct Inference<'a> {
     blamed: Option<Hopeless>,
     /// The caps that have been reached.
     pub caps: BTreeSet<Cap>,
+    /// Whether lemmas may be about the paths of a link. By default, they may.
+    pub has_paths: bool,
     rounds: usize,
+    /// Whether [`Inference::add_monotone`] has had its turn.
+    has_monotone: bool,
     /// One table for each scope, once there has been a counterexample.
     tables: Vec<Table>,
     constants: BTreeSet<i64>,
@@ -151,19 +167,24 @@ impl<'a> Inference<'a> {
     /// Starts with some `lemmas`. `signature` must cover the steps and all `properties` of the protocol.
     pub fn new(
         protocol: &'a Protocol,
+        architecture: &'a architecture::Table,
         signature: Signature,
         properties: &[Property<'a>],
         lemmas: Vec<Lemma>,
     ) -> Self {
         Inference {
             protocol,
+            architecture,
             signature,
+            samples: None,
             errors: properties.iter().filter_map(|property| property.ideal).collect(),
             lemmas,
             hopeless: BTreeMap::new(),
             blamed: None,
             caps: BTreeSet::new(),
+            has_paths: true,
             rounds: 0,
+            has_monotone: false,
             tables: Vec::new(),
             constants: BTreeSet::new(),
         }
@@ -201,11 +222,12 @@ impl<'a> Inference<'a> {
 
         let lemmas = self.lemmas.iter().map(Lemma::property);
         let properties = stated.iter().map(|property| **property).chain(lemmas).collect_vec();
-        let mut export = Export::new(self.protocol, &properties, budget).map_err(Failure::NoExport)?;
+        let mut export =
+            Export::new(self.protocol, self.architecture, &properties, budget).map_err(Failure::NoExport)?;
         let gaps = export.smallest_gaps(&positions, solver)?;
         info!("z3: round {} of inference, counterexamples to induction: {}", self.rounds, gaps.len());
         if gaps.is_empty() {
-            return Ok(ControlFlow::Break(()));
+            return Ok(if self.add_monotone() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) });
         }
 
         // A counterexample that violates a dropped invariant would only confuse the user.
@@ -276,62 +298,57 @@ impl<'a> Inference<'a> {
         Ok(false)
     }
 
-    /// Returns an invariant that fits the samples and is false in `state`.
-    fn separate(
-        &mut self,
-        interpreter: &Interpreter<'_>,
-        state: &State,
-        budget: &Budget,
-    ) -> Result<Option<Expr>, Stop> {
-        let mut unseen = Vec::new();
-        for table in &mut self.tables {
-            let rows = table.rows_of(interpreter, state)?.into_iter().unique();
-            unseen.push(rows.filter(|row| !table.rows.contains(row)).collect_vec());
+    /// Returns the laws that relate a number of a component to its other numbers and to those of its neighbors. They fit
+    /// the samples, and are followed by the bounds on one neighbor that they imply.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn local_laws(&mut self, budget: &Budget) -> Result<Vec<Lemma>, Stop> {
+        let protocol = self.protocol;
+        if neighborhood::numbers(protocol).is_empty() {
+            return Ok(Vec::new());
         }
 
-        // A single literal is easier to prove than an inequality between sums, which it often implies.
-        let clause = |width, constants| {
-            self.tables
-                .iter()
-                .zip(&unseen)
-                .find_map(|(table, rows)| clauses::cheapest(table, rows, width, constants))
+        let laws = neighborhood::laws(protocol, self.samples(budget)?, budget)?;
+        let equations = laws.iter().map(|law| &law.invariant);
+        let bounds = laws.iter().flat_map(|law| &law.bounds);
+        Ok(equations.chain(bounds).filter_map(|invariant| Lemma::new(protocol, invariant.clone())).collect())
+    }
+
+    /// Returns the states of random walks in small instances.
+    fn samples(&mut self, budget: &Budget) -> Result<&Samples<'a>, Stop> {
+        let samples = match self.samples.take() {
+            Some(samples) => samples,
+            None => {
+                // The limit on work only ends the sampling.
+                let mut samples = Samples::new(self.protocol, self.signature.clone());
+                let sample = |budget: &Budget| {
+                    samples.complete(budget)?;
+                    self.architecture.deep_trees().iter().try_for_each(|tree| samples.add_new(tree, budget))
+                };
+                if budget.bounded(SAMPLING_WORK.maximum as u64, sample).is_err() {
+                    budget.check()?;
+                    self.caps.insert(SAMPLING_WORK);
+                }
+                samples
+            }
         };
-        let no_constants = BTreeSet::new();
-        if let Some(invariant) =
-            self.law(&unseen, Comparison::Equal, budget)?.or_else(|| clause(1, &no_constants))
-        {
-            return Ok(Some(invariant));
-        }
-        let inequality = self.law(&unseen, Comparison::AtMost, budget)?;
-        Ok(inequality.or_else(|| clause(1, &self.constants)).or_else(|| clause(2, &self.constants)))
+        Ok(self.samples.insert(samples))
     }
 
-    /// Returns a law that is false in one of some rows. `unseen` has those of each table.
-    fn law(
-        &self,
-        unseen: &[Vec<Row>],
-        comparison: Comparison,
-        budget: &Budget,
-    ) -> Result<Option<Expr>, Stop> {
-        let max_factor = self.constants.iter().map(|constant| constant.saturating_abs()).fold(2, i64::max);
-        let mut programs = Vec::new();
-        for (table, rows) in self.tables.iter().zip(unseen).filter(|(table, _)| table.has_laws) {
-            programs.extend(rows.iter().map(|row| Program { table, row, comparison }));
-        }
-        laws::cheapest(&programs, max_factor, budget)
-    }
-
-    /// Creates the tables from random walks in small instances.
+    /// Creates the tables from the samples.
     fn sample(&mut self, budget: &Budget) -> Result<(), Stop> {
-        let vocabulary = Vocabulary::new(self.protocol, self.errors.clone());
-        let mut samples = Samples::new(self.protocol, self.signature.clone());
+        self.samples(budget)?;
+        let Some(samples) = &self.samples else { unreachable!("they were just taken") };
+        let mut edges = edges(samples, budget)?;
+        edges.retain(|edges| self.has_paths || !edges.are_paths);
+        let vocabulary = Vocabulary::new(self.protocol, self.errors.clone(), edges);
 
-        // The limit on work only ends the sampling.
         let work = SAMPLING_WORK.maximum as u64;
-        let mut is_complete = budget.bounded(work, |budget| samples.complete(budget)).is_ok();
+        let mut is_complete = true;
         for scope in vocabulary.scopes(&mut self.caps) {
             let mut table = Table::new(self.protocol, scope, &mut self.caps);
-            is_complete &= budget.bounded(work, |budget| fill(&mut table, &samples, budget)).is_ok();
+            is_complete &= budget.bounded(work, |budget| fill(&mut table, samples, budget)).is_ok();
             self.tables.push(table);
         }
         self.constants = vocabulary.constants;
@@ -374,7 +391,8 @@ mod tests {
     /// Returns the items of the caps that the sampling of a model reaches.
     fn caps(text: &str) -> Vec<&'static str> {
         let protocol = load(text).protocol.unwrap();
-        let mut inference = Inference::new(&protocol, Signature::default(), &[], Vec::new());
+        let table = architecture::Table::default();
+        let mut inference = Inference::new(&protocol, &table, Signature::default(), &[], Vec::new());
         inference.sample(&Budget::unlimited()).unwrap();
         inference.caps.iter().map(|cap| cap.items).collect()
     }

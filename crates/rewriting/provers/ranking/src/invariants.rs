@@ -1,14 +1,15 @@
-//! Conjectures invariants that the obligations of an argument often need: the premise of a wait lasts, and the links have
-//! a simple shape. They hold in the samples, and the clause engine proves those that it uses.
+//! Conjectures invariants that the obligations of an argument often need: the premise of a wait lasts, and the facts about
+//! the architecture hold. They hold in the samples, and the clause engine proves those that it uses.
 //!
 //! Testing templates on sampled states follows Daikon (Ernst, Cockrell, Griswold and Notkin, ICSE 1999).
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_architecture::{Atom, Fact, Literal, Table, is_transitive};
 use paramcheck_rewriting_certificate::data::ranking::Argument;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::build::{
-    all, any, condition, equal, exists, not, read, value, values,
+    all, any, condition, equal, exists, having, not, read, value, values,
 };
 use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Local, Relation, Type};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -24,7 +25,12 @@ const LEFT: Relation = Relation::Tree(TreeRelation::Left);
 
 type Graphs<'a> = [(Instance<'a>, &'a Graph)];
 
-/// Returns the error conditions of the invariants for `argument`.
+/// Whether the obligations of `argument` are likely to need facts about the architecture.
+pub fn needs_architecture(samples: &Samples<'_>, argument: &Argument) -> bool {
+    !samples.links.is_empty() && argument.lemmas.iter().any(|lemma| is_ordered(&lemma.claim))
+}
+
+/// Returns the error conditions of the invariants for `argument`. Some may be facts of `architecture`.
 ///
 /// # Errors
 /// The budget is exhausted.
@@ -32,22 +38,19 @@ pub fn conjecture(
     monitor: &Monitor,
     samples: &Samples<'_>,
     argument: &Argument,
+    architecture: &Table,
     budget: &Budget,
 ) -> Result<Vec<Expr>, Stop> {
-    let mut families = premises(monitor).into_iter().map(|error| vec![error]).collect_vec();
-    if argument.lemmas.iter().any(|lemma| is_ordered(&lemma.claim)) {
-        families.extend(samples.links.iter().flat_map(|link| shapes(monitor, link)));
+    let mut candidates = premises(monitor);
+    if needs_architecture(samples, argument) {
+        candidates.extend(architecture.universal_facts().filter_map(|fact| violation(monitor, fact)));
     }
 
-    // Each family begins with its strongest invariant.
     let graphs = samples.graphs(budget)?;
     let mut errors = Vec::new();
-    for family in families {
-        for error in family {
-            if !occurs(&error, &graphs, may_change(monitor, &error), budget)? {
-                errors.push(error);
-                break;
-            }
+    for error in candidates {
+        if !occurs(&error, &graphs, may_change(monitor, &error), budget)? {
+            errors.push(error);
         }
     }
     Ok(errors)
@@ -139,42 +142,54 @@ pub(crate) fn links(samples: &Samples<'_>, budget: &Budget) -> Result<Vec<Link>,
     Ok(links)
 }
 
-/// Returns families of patterns that lines, rings or trees lack.
-fn shapes(monitor: &Monitor, link: &Link) -> Vec<Vec<Expr>> {
-    let protocol = &monitor.protocol;
-    let triple = Triple::new(link.ty);
-    let linked = |from, to| triple.related(Relation::Link(link.id), from, to);
-    let left = |first, second| triple.related(LEFT, first, second);
-    let differ = || not(equal(value(&triple.0[0]), value(&triple.0[1])));
+/// Returns the error condition of a universal fact about links and the order, in which constant variables stand for the marks.
+fn violation(monitor: &Monitor, fact: &Fact) -> Option<Expr> {
+    let mut names = Vec::new();
+    let components =
+        fact.types.iter().map(|ty| add_name(&mut names, Domain::Component(*ty).into())).collect_vec();
 
-    // A link in one direction does not exist, or joins neighbors, or joins the two ends.
-    let mut families = Vec::new();
-    for edge in [linked(0, 1), linked(1, 0)] {
-        let edge = || all([edge.clone(), left(0, 1)]);
-        families.push(vec![
-            triple.some([edge()]),
-            triple.some([edge(), left(0, 2), left(2, 1)]),
-            triple.some([edge(), any([left(2, 0), left(1, 2)])]),
-        ]);
+    let mut conjuncts = Vec::new();
+    for literal in &fact.literals {
+        let atom = match literal.atom {
+            Atom::Related(relation, ..) if is_transitive(relation) => return None,
+            Atom::Related(relation, from, to) => {
+                condition(ExprKind::Related(relation, vec![components[from].clone(), components[to].clone()]))
+            }
+            Atom::Marked { mark, component } => flag_of(monitor, mark, &components[component])?,
+        };
+        conjuncts.push(having(literal.holds, atom));
     }
 
-    // A component has one predecessor, or one successor.
-    families.push(vec![triple.some([linked(0, 2), linked(1, 2), differ()])]);
-    families.push(vec![triple.some([linked(2, 0), linked(2, 1), differ()])]);
+    // `left of` already says that its operands differ.
+    for [first, second] in (0..components.len()).array_combinations() {
+        let orders = |literal: &Literal| {
+            literal.holds
+                && [Atom::Related(LEFT, first, second), Atom::Related(LEFT, second, first)]
+                    .contains(&literal.atom)
+        };
+        if fact.types[first] == fact.types[second] && !fact.literals.iter().any(orders) {
+            conjuncts.push(not(equal(components[first].clone(), components[second].clone())));
+        }
+    }
+    Some(exists(&names, all(conjuncts)))
+}
 
-    // A marked component is the first or the last.
-    for (id, variable) in protocol.variables.enumerate() {
-        let is_flag =
-            variable.owner == Some(link.ty) && variable.indices.is_empty() && variable.ty == Type::BOOL;
+/// Returns the test that a component has the value which a mark gives to a Boolean, if no step assigns that.
+fn flag_of(monitor: &Monitor, mark: usize, component: &Expr) -> Option<Expr> {
+    let protocol = &monitor.protocol;
+    for (id, initial) in &protocol.overrides[mark].values {
+        let variable = &protocol.variables[*id];
         let is_assigned = monitor
             .steps
             .iter()
-            .any(|step| step.assigned.contains(&id) || step.assigned_by_ports.contains(&id));
-        if is_flag && !is_assigned {
-            let is_marked = || read(protocol, id, vec![value(&triple.0[0])]);
-            families
-                .push(vec![triple.some([is_marked(), left(1, 0)]), triple.some([is_marked(), left(0, 1)])]);
+            .any(|step| step.assigned.contains(id) || step.assigned_by_ports.contains(id));
+        if variable.indices.is_empty()
+            && variable.ty == Type::BOOL
+            && !is_assigned
+            && let Some(value) = initial.constant()
+        {
+            return Some(having(value != 0, read(protocol, *id, vec![component.clone()])));
         }
     }
-    families
+    None
 }

@@ -1,5 +1,7 @@
 //! Reachable states and steps of small instances of a protocol. Rankings, the equations of counters and lemmas for Z3 are fitted to them.
 
+use std::ops::Range;
+
 use indexmap::IndexSet;
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -20,7 +22,6 @@ use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::try_unfold;
 use rustc_hash::{FxBuildHasher, FxHashSet};
-use std::ops::Range;
 
 use crate::invariants;
 use crate::tuning::numbers::{BOUND, MAX_CONSTANT};
@@ -218,6 +219,18 @@ impl<'a> Samples<'a> {
         let system = &self.protocol.architecture;
         let tree = grammar.draw(&wanted, &mut Random::new(0));
         self.add(&system.with_bounds(tree, &sampled_bounds(system)), budget, initial_states)
+    }
+
+    /// Samples the instance of a `tree` without bounds, unless it has been sampled.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn add_new(&mut self, tree: &RewritingTree, budget: &Budget) -> Result<(), Stop> {
+        let system = &self.protocol.architecture;
+        if self.instances.iter().any(|(net, _)| *system.strip_bounds(net.tree()) == *tree) {
+            return Ok(());
+        }
+        self.add(&system.with_bounds(tree.clone(), &sampled_bounds(system)), budget, initial_states)
     }
 
     /// Returns the first instance in which a walk has met a runtime error.

@@ -4,8 +4,10 @@
 //! some natural number, and `none` is -1. A variable is a function of its owner and its indices.
 //!
 //! This file has the symbols and the obligations. `expression` translates expressions, `steps` the initial states and the
-//! actions, `deadlock` the absence of steps, `axioms` states what the symbols mean, and `sums` relates the sums.
+//! actions, `deadlock` the absence of steps, `axioms` states what the symbols mean, `architecture` adds the facts
+//! about the links, and `sums` relates the sums.
 
+pub(crate) mod architecture;
 mod axioms;
 mod deadlock;
 mod expression;
@@ -18,14 +20,15 @@ use std::rc::Rc;
 use itertools::Itertools;
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::{
     ActionId, Expr, LocalId, Protocol, Quantifier, Relation, Type, VariableId,
 };
 use paramcheck_rewriting_rules::component::TypeId;
+use steps::{Step, Write};
 
 use crate::term::{Head, Name, Names, Operator, SymbolId, Term, all, any, apply, not, truth};
-use steps::{Step, Write};
 
 /// The maximum number of nodes of a term.
 pub(crate) const MAX_SIZE: usize = 50_000;
@@ -103,9 +106,9 @@ pub(crate) enum Meaning {
     Size(TypeId),
     /// Some component of a type, if it has any.
     Example(TypeId),
-    /// The only component with the initial values at this position of [`Protocol::overrides`].
-    Marked(usize),
-    /// A relation between components, of which nothing is known.
+    /// Whether a component gets the initial values at this position of [`Protocol::overrides`].
+    Mark(usize),
+    /// A relation between components. Only the facts of the [`Table`] are known about it.
     Relation(Relation),
     Sum(Rc<Sum>),
 }
@@ -118,6 +121,8 @@ pub(crate) struct Sum {
     pub(crate) body: Term,
     /// Whether the body is 0 or 1.
     pub(crate) is_count: bool,
+    /// The component over whose neighbors it ranges, if it does.
+    pub(crate) owner: Option<Term>,
 }
 
 /// An uninterpreted function.
@@ -140,6 +145,7 @@ pub(crate) struct Obligation {
 /// A protocol with its properties, as formulas.
 pub struct Export<'a> {
     pub(crate) protocol: &'a Protocol,
+    pub(crate) table: &'a Table,
     pub(crate) properties: &'a [Property<'a>],
     pub(crate) budget: &'a Budget,
     pub(crate) symbols: IndexVec<SymbolId, Symbol>,
@@ -155,19 +161,27 @@ pub struct Export<'a> {
     pub(crate) constant_facts: Term,
     /// The further axioms for [`Moment::State`].
     pub(crate) borders: Vec<Term>,
+    /// The positions of the facts of the table that the solver had when it proved each obligation.
+    pub(crate) given: BTreeMap<usize, Vec<usize>>,
     locals: BTreeMap<LocalId, Term>,
     /// The number of expressions and blocks that have been translated.
     work: usize,
 }
 
 impl<'a> Export<'a> {
-    /// Translates a protocol, and those of its `properties` that have a translation.
+    /// Translates a protocol, and those of its `properties` that have a translation. `table` must be that of the protocol.
     ///
     /// # Errors
     /// The protocol has an unsupported construct or is too large, or the budget is exhausted.
-    pub fn new(protocol: &'a Protocol, properties: &'a [Property<'a>], budget: &'a Budget) -> Exported<Self> {
+    pub fn new(
+        protocol: &'a Protocol,
+        table: &'a Table,
+        properties: &'a [Property<'a>],
+        budget: &'a Budget,
+    ) -> Exported<Self> {
         let mut export = Export {
             protocol,
+            table,
             properties,
             budget,
             symbols: IndexVec::new(),
@@ -178,6 +192,7 @@ impl<'a> Export<'a> {
             obligations: Vec::new(),
             constant_facts: truth(true),
             borders: Vec::new(),
+            given: BTreeMap::new(),
             locals: BTreeMap::new(),
             work: 0,
         };
@@ -293,7 +308,7 @@ impl<'a> Export<'a> {
             Meaning::Size(ty) => format!("size_{}", system.types[ty].name),
             Meaning::Relation(Relation::Link(link)) => system.links[link].name.clone(),
             Meaning::Example(ty) => format!("some_{}", system.types[ty].name),
-            Meaning::Marked(_) => "marked".to_owned(),
+            Meaning::Mark(_) => "marked".to_owned(),
             Meaning::Relation(_) => "relation".to_owned(),
             Meaning::Sum(_) => "sum".to_owned(),
             Meaning::Choice(_) | Meaning::Constant(_) => unreachable!("such a symbol is never shared"),
@@ -309,8 +324,8 @@ impl<'a> Export<'a> {
                 (operand_types(protocol, *variable), protocol.variables[*variable].ty == Type::BOOL)
             }
             Meaning::Constant(ty) => (Vec::new(), *ty == Type::BOOL),
-            Meaning::Member(_) => (integers(1), true),
-            Meaning::Size(_) | Meaning::Example(_) | Meaning::Marked(_) => (Vec::new(), false),
+            Meaning::Member(_) | Meaning::Mark(_) => (integers(1), true),
+            Meaning::Size(_) | Meaning::Example(_) => (Vec::new(), false),
             Meaning::Relation(Relation::Link(link)) => {
                 (integers(protocol.architecture.links[*link].arity), true)
             }

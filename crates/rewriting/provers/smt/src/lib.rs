@@ -19,6 +19,6 @@ mod validation;
 
 pub use counterexample::Counterexample;
 pub use export::{Export, Moment, NoExport, Property};
-pub use prove::{Gap, Outcome};
+pub use prove::{Gap, Outcome, Premises};
 pub use solver::{Solver, SolverFailure};
 pub use validation::NotValidated;

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 
 use crate::counterexample::{Counterexample, Extent};
+use crate::export::architecture::{Instance, Witnesses};
 use crate::export::sums::SumAxioms;
-use crate::export::{Export, Moment, NoExport, Obligation};
+use crate::export::{Export, Meaning, Moment, NoExport, Obligation};
 use crate::script::harmless;
 use crate::solver::{Answer, Solver, SolverFailure, ask, charge_for};
 use crate::term::Term;
@@ -15,12 +16,21 @@ use crate::term::Term;
 /// The result for one property.
 #[derive(Clone, Debug)]
 pub enum Outcome {
-    /// It holds up to the first runtime error. The proof assumes the other properties at these positions, which hold too.
-    Proved(Vec<usize>),
+    /// It holds up to the first runtime error.
+    Proved(Premises),
     /// It has an open obligation, or a property that it may rely on has one.
     Open(Gap),
     /// It has no translation.
     Declined(NoExport),
+}
+
+/// What a proof assumes.
+#[derive(Clone, Debug, Default)]
+pub struct Premises {
+    /// The positions of the other properties. They hold too.
+    pub properties: Vec<usize>,
+    /// The positions of the facts about the architecture that the solver was given, also for those properties.
+    pub facts: BTreeSet<usize>,
 }
 
 /// An obligation that the solver has not proved.
@@ -43,7 +53,25 @@ enum Assumed {
     Own,
     /// All but that one. They suffice if they imply it, and its sums would only multiply the sum axioms.
     Others,
+    /// Those without sums. This attempt is only for an obligation that has none, if another invariant does.
+    WithoutSums,
     All,
+}
+
+/// The use of the axioms that name further components: the facts with witnesses, and the extreme values in a deadlock.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Naming {
+    Without,
+    With,
+    /// The attempt is made only if there are such axioms.
+    Only,
+}
+
+/// The formulas of one query, with the positions of its facts about the architecture.
+struct Query {
+    formulas: Vec<Term>,
+    facts: Vec<usize>,
+    has_named_components: bool,
 }
 
 /// One run of the solver on all open obligations.
@@ -51,28 +79,38 @@ enum Assumed {
 struct Attempt {
     assumed: Assumed,
     sum_axioms: SumAxioms,
+    naming: Naming,
+    /// The solver's seed. A query that an earlier attempt has asked gets another chance with another seed.
+    seed: usize,
     /// The limit on the solver's work for each query, in its own deterministic unit.
     limit: u64,
 }
 
 /// The attempts, from the cheapest.
 #[rustfmt::skip]
-const ATTEMPTS: [Attempt; 7] = [
-    Attempt { assumed: Assumed::Own,    sum_axioms: NARROW, limit: 50_000 },
-    Attempt { assumed: Assumed::All,    sum_axioms: NARROW, limit: 500_000 },
-    Attempt { assumed: Assumed::Others, sum_axioms: NARROW, limit: 200_000 },
-    Attempt { assumed: Assumed::All,    sum_axioms: SumAxioms { sums: 2, has_named_elements: false, ..WIDE }, limit: 500_000 },
-    Attempt { assumed: Assumed::All,    sum_axioms: SumAxioms { sums: 2, ..WIDE }, limit: 500_000 },
-    Attempt { assumed: Assumed::All,    sum_axioms: SumAxioms { has_named_elements: false, ..WIDE }, limit: 1_000_000 },
-    Attempt { assumed: Assumed::All,    sum_axioms: WIDE, limit: 3_000_000 },
+const ATTEMPTS: [Attempt; 9] = [
+    Attempt { assumed: Assumed::Own,         sum_axioms: NARROW,   naming: Naming::Without, seed: 0, limit: 50_000 },
+    Attempt { assumed: Assumed::WithoutSums, sum_axioms: NARROW,   naming: Naming::Without, seed: 1, limit: 100_000 },
+    Attempt { assumed: Assumed::All,         sum_axioms: NARROW,   naming: Naming::Without, seed: 1, limit: 500_000 },
+    Attempt { assumed: Assumed::Others,      sum_axioms: NARROW,   naming: Naming::Without, seed: 2, limit: 200_000 },
+    Attempt { assumed: Assumed::All,         sum_axioms: NARROW,   naming: Naming::Only,    seed: 2, limit: 1_000_000 },
+    Attempt { assumed: Assumed::All,         sum_axioms: UNNAMED,  naming: Naming::Without, seed: 3, limit: 500_000 },
+    Attempt { assumed: Assumed::All,         sum_axioms: PAIRS,    naming: Naming::Without, seed: 4, limit: 500_000 },
+    Attempt { assumed: Assumed::All,         sum_axioms: TRIPLES,  naming: Naming::Without, seed: 5, limit: 1_000_000 },
+    Attempt { assumed: Assumed::All,         sum_axioms: WIDE,     naming: Naming::With,    seed: 6, limit: 3_000_000 },
 ];
 
 /// The sum axioms that most proofs need, and all of them.
 const NARROW: SumAxioms = SumAxioms { sums: 2, has_named_elements: true, mixes_sequences: false };
 pub(crate) const WIDE: SumAxioms = SumAxioms { sums: 3, has_named_elements: true, mixes_sequences: true };
 
+/// The steps between these two.
+const UNNAMED: SumAxioms = SumAxioms { sums: 2, has_named_elements: false, ..WIDE };
+const PAIRS: SumAxioms = SumAxioms { sums: 2, ..WIDE };
+const TRIPLES: SumAxioms = SumAxioms { has_named_elements: false, ..WIDE };
+
 /// The number of attempts after which counterexamples are sought, so that the others are not wasted.
-const CHEAP_ATTEMPTS: usize = 3;
+const CHEAP_ATTEMPTS: usize = 4;
 
 const HEADER: &str = "\
 ; The proof obligations of the invariants as they are written. No proof was found by clauses.
@@ -121,7 +159,12 @@ impl Export<'_> {
                         && other != position
                         && self.invariants.contains_key(other)
                 };
-                Outcome::Proved(candidates.iter().copied().filter(is_lemma).collect())
+                let properties = candidates.iter().copied().filter(is_lemma).collect_vec();
+                let obligations =
+                    self.obligations_of(&properties.iter().chain([position]).copied().collect());
+                let facts =
+                    obligations.iter().filter_map(|id| self.given.get(id)).flatten().copied().collect();
+                Outcome::Proved(Premises { properties, facts })
             } else {
                 let gap = gaps.get(position).or(of_lemma);
                 Outcome::Open(gap.cloned().expect("the property or a lemma was dropped first"))
@@ -152,7 +195,7 @@ impl Export<'_> {
                     format!("{} preserves {name}", harmless(&self.protocol.actions[action].name))
                 }
             };
-            let formulas = self.query(id, &candidates, WIDE);
+            let Query { formulas, .. } = self.query(id, &candidates, WIDE, Naming::With);
             script +=
                 &format!("\n(echo \"{title}\")\n(set-logic ALL)\n{}(reset)\n", self.commands(&formulas, &[]));
         }
@@ -205,26 +248,56 @@ impl Export<'_> {
         candidates: &BTreeSet<usize>,
         solver: &dyn Solver,
     ) -> Result<Vec<usize>, SolverFailure> {
-        let Attempt { assumed, sum_axioms, limit } = ATTEMPTS[number];
+        let Attempt { assumed, sum_axioms, naming, seed, limit } = ATTEMPTS[number];
+        let mut asked = Vec::new();
         let mut queries = Vec::new();
         for &id in open {
             self.budget.check()?;
-            let own = BTreeSet::from([self.obligations[id].property]);
-            let premises = match assumed {
-                Assumed::Own => own,
-                Assumed::Others => candidates - &own,
-                Assumed::All => candidates.clone(),
-            };
-            let formulas = self.query(id, &premises, sum_axioms);
+            let Some(premises) = self.assumed(id, assumed, candidates) else { continue };
+            let Query { formulas, facts, has_named_components } =
+                self.query(id, &premises, sum_axioms, naming);
+            if naming == Naming::Only && !has_named_components {
+                continue;
+            }
+
             let query = self.commands(&formulas, &[]);
             if !charge_for(solver, &query) {
                 return Ok(open.to_vec());
             }
+            asked.push((id, facts));
             queries.push(query);
         }
 
-        let answered = open.iter().zip_eq(ask(solver, &queries, limit, number)?);
-        Ok(answered.filter(|(_, answer)| *answer != Answer::Unsatisfiable).map(|(id, _)| *id).collect())
+        let mut remaining = open.to_vec();
+        for ((id, facts), answer) in asked.into_iter().zip_eq(ask(solver, &queries, limit, seed)?) {
+            if answer == Answer::Unsatisfiable {
+                remaining.retain(|other| *other != id);
+                self.given.insert(id, facts);
+            }
+        }
+        Ok(remaining)
+    }
+
+    /// Returns the properties that an attempt at an obligation assumes, unless it would only repeat another attempt.
+    fn assumed(&self, id: usize, assumed: Assumed, candidates: &BTreeSet<usize>) -> Option<BTreeSet<usize>> {
+        let Obligation { property, moment, formula } = &self.obligations[id];
+        let own = BTreeSet::from([*property]);
+        let has_sum = |formula: &Term| {
+            self.meanings_in(std::slice::from_ref(formula))
+                .iter()
+                .any(|meaning| matches!(meaning, Meaning::Sum(_)))
+        };
+        match assumed {
+            Assumed::Own => Some(own),
+            Assumed::Others => Some(candidates - &own),
+            Assumed::All => Some(candidates.clone()),
+            Assumed::WithoutSums if *moment == Moment::Start || has_sum(formula) => None,
+            Assumed::WithoutSums => {
+                let mut plain = candidates.clone();
+                plain.retain(|position| !self.invariants.get(position).is_some_and(has_sum));
+                (plain != *candidates && !plain.is_subset(&own)).then_some(plain)
+            }
+        }
     }
 
     /// Returns the formulas that an obligation may assume unless it is about the start, given the properties at these `positions`.
@@ -244,14 +317,47 @@ impl Export<'_> {
     }
 
     /// Like [`Export::with_premises`], with all axioms.
-    fn query(&mut self, id: usize, premises: &BTreeSet<usize>, sum_axioms: SumAxioms) -> Vec<Term> {
-        let step = self.steps[&self.obligations[id].moment].clone();
+    fn query(
+        &mut self,
+        id: usize,
+        premises: &BTreeSet<usize>,
+        sum_axioms: SumAxioms,
+        naming: Naming,
+    ) -> Query {
+        let moment = self.obligations[id].moment;
+        let step = self.steps[&moment].clone();
         let mut formulas = self.with_premises(id, premises);
-        formulas.extend(self.sum_axioms(&formulas, &step, sum_axioms));
-        if self.obligations[id].moment == Moment::State {
+
+        // The witnesses that may matter in a sum come first: the marked components, and the first edges of paths.
+        let mut instances = self.general_facts(&formulas);
+        let mut extremes = Vec::new();
+        if naming != Naming::Without {
+            if moment == Moment::State {
+                let axioms = self.extremes(&formulas);
+                extremes.extend(axioms.iter().map(|axiom| self.skolemized(axiom, &mut Witnesses::default())));
+            }
+            instances.extend(self.witnessed_facts(&formulas, &[&formulas[..1], &extremes].concat()));
+        }
+        let facts = self.table.facts();
+        let is_witnessed =
+            |it: &Instance| !facts[it.fact].types.is_empty() && !facts[it.fact].witnesses.is_empty();
+        let has_named_components = !extremes.is_empty() || instances.iter().any(is_witnessed);
+        let (summed, others): (Vec<_>, Vec<_>) =
+            instances.iter().partition(|it| it.is_about_violation || !is_witnessed(it));
+
+        let mut witnesses = Witnesses::default();
+        let mut about_links =
+            summed.iter().map(|it| self.skolemized(&it.formula, &mut witnesses)).collect_vec();
+        let named = witnesses.constants();
+        about_links.extend(others.iter().map(|it| self.skolemized(&it.formula, &mut witnesses)));
+
+        formulas.extend(self.sum_axioms(&formulas, &named, &step, sum_axioms));
+        if moment == Moment::State {
             formulas.extend_from_slice(&self.borders);
         }
+        formulas.extend(extremes);
+        formulas.extend(about_links);
         formulas.extend(self.axioms(&formulas));
-        formulas
+        Query { formulas, facts: instances.iter().map(|it| it.fact).collect(), has_named_components }
     }
 }

@@ -62,6 +62,7 @@ impl<'a> Export<'a> {
         for of_size in small_instances(&components, 0, self.budget).take(SIZES) {
             trees.extend(of_size?.1.take(TREES));
         }
+        let trees = trees.iter().chain(self.table.deep_trees()).unique().collect_vec();
 
         let mut nets = Vec::new();
         for bounds in
@@ -69,7 +70,7 @@ impl<'a> Export<'a> {
                 .iter()
                 .dedup()
         {
-            nets.extend(trees.iter().map(|tree| {
+            nets.extend(trees.iter().map(|&tree| {
                 unfold(system, &system.with_initial_values(&system.with_bounds(tree.clone(), bounds)))
             }));
         }
@@ -86,7 +87,7 @@ impl<'a> Export<'a> {
             SafetyGoal::Fault => None,
         });
         let mut signature = signature(self.protocol, errors);
-        signature.relations.extend([TreeRelation::Left]);
+        signature.relations.extend([TreeRelation::Left, TreeRelation::Above]);
         let instance = Instance::new(self.protocol, net, &signature, self.budget).ok()?;
 
         let components = net.components().indices().filter(|id| !instance.is_value_sort(*id)).collect_vec();
@@ -149,19 +150,18 @@ impl Finite<'_> {
         }
     }
 
-    /// Returns the first component that has the initial values at this position of the overrides.
-    fn marked(&self, brackets: usize) -> Term {
+    /// Returns the components that get the initial values at this position of the overrides.
+    fn marked(&self, mark: usize) -> Vec<Term> {
         let protocol = self.instance.protocol;
         let tree = self.instance.net.tree();
+        let mut marked = Vec::new();
         for (node, bound) in tree.nodes.iter().zip_eq(bound_components(&protocol.architecture, tree)) {
-            if let Some((_, created)) =
-                protocol.overrides[brackets].atoms.iter().find(|(rule, _)| *rule == node.rule)
-            {
+            for (_, created) in protocol.overrides[mark].atoms.iter().filter(|(rule, _)| *rule == node.rule) {
                 let id = bound[*created];
-                return self.term(reference(id), &Domain::Component(self.instance.type_of(id)).into());
+                marked.push(self.term(reference(id), &Domain::Component(self.instance.type_of(id)).into()));
             }
         }
-        unreachable!("every instance has each part of its shape")
+        marked
     }
 
     /// Returns the owner and the indices of each slot.
@@ -245,7 +245,11 @@ impl Unroller<'_> {
             Meaning::Example(ty) => {
                 self.finite.terms(&Domain::Component(*ty).into()).next().unwrap_or(integer(NONE))
             }
-            Meaning::Marked(brackets) => self.finite.marked(*brackets),
+            Meaning::Mark(mark) => any(self
+                .finite
+                .marked(*mark)
+                .into_iter()
+                .map(|marked| equal(term.operands[0].clone(), marked))),
             Meaning::Sum(sum) => self.sum(sum, &term.operands)?,
             Meaning::Relation(relation) => {
                 let pairs = || order.iter().cartesian_product(order).map(|(from, to)| vec![*from, *to]);

@@ -26,6 +26,9 @@ const MAX_WORK: u64 = 200;
 /// The number of instances of the sum axiom that are evaluated in one step.
 const SUM_AXIOMS: usize = 12;
 
+/// The same for the facts about the architecture.
+const FACTS: usize = 6;
+
 /// The reason why a comparison has not succeeded.
 #[derive(Clone, Debug)]
 pub enum NotValidated {
@@ -166,12 +169,20 @@ impl Walk<'_, '_> {
 
     /// Returns formulas that must hold in a reachable state, each with its subject.
     fn state_facts(&mut self, state: &State) -> Result<Vec<(String, Term)>, NotValidated> {
-        let Walk { export, interpreter, .. } = self;
+        let Walk { export, interpreter, random, .. } = self;
         let mut facts = vec![
             ("the constants".to_owned(), export.constant_facts.clone()),
             ("the border of a set".to_owned(), all(export.borders.clone())),
             ("an axiom".to_owned(), all(export.axioms(&[]))),
         ];
+
+        let deadlocks = export.obligations.iter().filter(|obligation| obligation.moment == Moment::State);
+        let mut deadlocks = deadlocks.map(|obligation| obligation.formula.clone()).collect_vec();
+        if !deadlocks.is_empty() {
+            deadlocks.extend(export.invariants.values().cloned());
+            facts.push(("an extreme value".to_owned(), all(export.extremes(&deadlocks))));
+            facts.push(("the architecture".to_owned(), some_facts(export, &deadlocks, random)));
+        }
 
         // A quantifier tries only some arguments, so it may miss a step, but must never invent one.
         for (position, property) in export.properties.iter().enumerate() {
@@ -225,13 +236,22 @@ impl Walk<'_, '_> {
             export.obligations.iter().positions(|obligation| obligation.moment == moment).collect_vec();
         if let Some(&id) = random.choose(&obligations) {
             let mut formulas = export.with_premises(id, &export.invariants.keys().copied().collect());
-            let sum_axioms = export.sum_axioms(&formulas, &step, WIDE);
+            let sum_axioms = export.sum_axioms(&formulas, &[], &step, WIDE);
             let sampled = (0..SUM_AXIOMS).filter_map(|_| random.choose(&sum_axioms).cloned());
             facts.push(("the sum axiom".to_owned(), all(sampled)));
+
+            facts.push(("the architecture".to_owned(), some_facts(export, &formulas, random)));
 
             formulas.extend(sum_axioms);
             facts.push(("an axiom".to_owned(), all(export.axioms(&formulas))));
         }
         Ok(facts)
     }
+}
+
+/// Returns the conjunction of some facts about the architecture that a query about these `formulas` may get.
+fn some_facts(export: &mut Export<'_>, formulas: &[Term], random: &mut Random) -> Term {
+    let mut instances = export.general_facts(formulas);
+    instances.extend(export.witnessed_facts(formulas, &formulas[..1]));
+    all((0..FACTS).filter_map(|_| random.choose(&instances)).map(|instance| instance.formula.clone()))
 }

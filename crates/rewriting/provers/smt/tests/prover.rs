@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_smt::{Export, Moment, Outcome, Property, Solver, SolverFailure};
@@ -57,7 +58,7 @@ fn with_export<T>(invariants: &[&str], task: impl FnOnce(Export<'_>) -> T) -> T 
         ideal: Some(&invariant.error),
         is_proved: false,
     });
-    task(Export::new(&protocol, &properties.collect_vec(), &Budget::unlimited()).unwrap())
+    task(Export::new(&protocol, &Table::default(), &properties.collect_vec(), &Budget::unlimited()).unwrap())
 }
 
 /// Returns the outcome for the first of `invariants`.
@@ -89,7 +90,7 @@ fn incomplete_or_unexpected_output_proves_nothing() {
 #[ignore = "runs Z3"]
 fn a_proof_names_the_lemmas_that_it_assumes() {
     let outcome = prove(&[BOUNDED, CONSERVED], z3);
-    assert!(matches!(&outcome, Ok(Outcome::Proved(lemmas)) if lemmas == &[1]), "{outcome:?}");
+    assert!(matches!(&outcome, Ok(Outcome::Proved(premises)) if premises.properties == [1]), "{outcome:?}");
 }
 
 #[test]

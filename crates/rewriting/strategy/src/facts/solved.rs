@@ -23,8 +23,8 @@ pub(crate) struct Solved {
     pub(crate) caps: BTreeSet<Cap>,
     /// The version of the program, once it has replied.
     pub(crate) version: Option<String>,
-    /// The requests that a check as written would only repeat.
-    pub(crate) checked: BTreeSet<Request>,
+    /// The requests that a check as written would only repeat, each with the number of lemmas that the check had.
+    pub(crate) checked: BTreeMap<Request, usize>,
     /// The reason why the program is not started again.
     pub(crate) unavailable: Option<SmtGap>,
 }

@@ -21,6 +21,7 @@ use paramcheck_rewriting_protocol::property::Goal;
 use self::worker::{Class, Worker};
 use super::{JointMethod, is_last_resort_due};
 use crate::facts::{Draft, Fact, Request};
+use crate::table::parts::{Z3_LAWS, Z3_PATHS};
 use crate::task::{Obstacle, SmtGap, Target, Task};
 use crate::turn::{Attempt, Ending, Turn, require};
 use crate::views::arithmetic::computes;
@@ -33,7 +34,7 @@ pub(crate) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's
     Box::new(move |due, draft, turn| {
         take_turn(problem, due, draft, turn, |worker, class| {
             let request = worker.request(class);
-            if request.wanted.is_empty() || worker.draft.solved().checked.contains(&request) {
+            if request.wanted.is_empty() || worker.draft.solved().checked.contains_key(&request) {
                 return Ok(());
             }
 
@@ -51,7 +52,7 @@ pub(crate) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's
 
 /// Infers lemmas for the properties that are not inductive, and proves them together. It can pause after each lemma.
 pub(crate) fn with_inference<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let mut inferrer = Inferrer { problem, paused: None, finished: BTreeSet::new() };
+    let mut inferrer = Inferrer { problem, has_tried_laws: false, paused: None, finished: BTreeSet::new() };
     Box::new(move |due, draft, turn| {
         require(problem.arithmetic().is_numeric)?;
 
@@ -105,6 +106,8 @@ fn take_turn<'s>(
 /// The state of inference between its turns.
 struct Inferrer<'p, 's> {
     problem: &'p Problem<'s>,
+    /// Whether Z3 has been asked to prove the laws of the neighborhoods.
+    has_tried_laws: bool,
     paused: Option<Search<'s>>,
     /// The searches for lemmas that have ended.
     finished: BTreeSet<Purpose>,
@@ -134,17 +137,36 @@ impl<'s> Inferrer<'_, 's> {
             Purpose { served: served.iter().map(|property| property.name.to_owned()).collect(), request }
         };
         let purpose = purpose_of(worker);
-        if purpose.served.is_empty() || self.finished.contains(&purpose) {
+        let tries_laws = !self.has_tried_laws && !Z3_LAWS.is_skipped(self.problem.tuning);
+
+        // The laws over neighbors are cheap, and beyond the other provers. So no property waits for them.
+        let has_links = !self.problem.subject.protocol.architecture.links.is_empty();
+        let needs_laws = tries_laws && has_links && !purpose.request.wanted.is_empty();
+        if (purpose.served.is_empty() && !needs_laws) || self.finished.contains(&purpose) {
             return Ok(());
         }
 
-        let search = self.paused.get_or_insert_with(|| {
-            let subject = self.problem.subject;
-            let signature = subject.signature(subject.goals);
-            let lemmas = worker.draft.solved().lemmas.clone();
-            let inference = Inference::new(subject.protocol, signature, &smt_properties(subject), lemmas);
-            Search { purpose: purpose.clone(), inference }
-        });
+        let search = match &mut self.paused {
+            Some(search) => search,
+            none => {
+                let subject = self.problem.subject;
+                let signature = subject.signature(subject.goals);
+                let lemmas = worker.draft.solved().lemmas.clone();
+                let mut inference = Inference::new(
+                    subject.protocol,
+                    worker.table()?,
+                    signature,
+                    &smt_properties(subject),
+                    lemmas,
+                );
+                inference.has_paths = !Z3_PATHS.is_skipped(self.problem.tuning);
+                none.insert(Search { purpose: purpose.clone(), inference })
+            }
+        };
+        if tries_laws {
+            worker.prove_local_laws(&mut search.inference)?;
+            self.has_tried_laws = true;
+        }
         if search.purpose != purpose {
             search.inference.restart();
             search.purpose = purpose;

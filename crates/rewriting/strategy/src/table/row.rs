@@ -38,13 +38,13 @@ pub struct Row {
 pub enum Role {
     /// It searches for proofs that have a certificate.
     Prover,
-    /// It searches for proofs by sets of states. For a property of the architecture, it comes first in each round.
+    /// It searches for proofs by sets of states. It comes first in each round for a property of the states of components that interact.
     SetProver,
     /// It rarely succeeds. So if it has more to do, that is no reason for Z3 to wait, nor for the user to raise a limit.
     Fallback,
     /// Its proofs have no certificate. So it gets a property only while no prover is paused on that, or in the last round.
     LastResort,
-    /// The same, unless it finds that the property needs its arithmetic. All properties have one share of its work.
+    /// Like a last resort, but it may take a property earlier if that needs its arithmetic. All properties draw on one allowance.
     Solver,
     /// It searches instances, and `--max-states` sets its own limit. In the last round, it comes after the provers.
     Search,

@@ -70,6 +70,8 @@ pub enum Proof {
         stated: Vec<String>,
         /// The formulas of the others.
         inferred: Vec<String>,
+        /// The facts about the architecture that Z3 was given.
+        facts: Vec<String>,
     },
     /// A proof that assumes the invariants with these names, which Z3 has proved.
     GivenSmt(Vec<String>, Box<Proof>),

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::slice;
 
 use paramcheck_base::limits::{Budget, Stop};
-use paramcheck_rewriting_lemmas::equations::{guess, is_wide};
+use paramcheck_rewriting_lemmas::equations::{guess, is_wide, over_neighbors};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Protocol, Statement, VariableId,
 };
@@ -115,9 +115,14 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
 
     let mut samples = Samples::new(protocol, subject.signature(subject.goals));
     samples.complete(budget)?;
+    let mut local = over_neighbors(protocol, &samples, budget)?;
     let samples = samples.graphs(budget)?;
     for &counter in &open {
-        match guess(protocol, counter, &open, &samples, budget)? {
+        let guessed = match local.remove(&counter) {
+            None => guess(protocol, counter, &open, &samples, budget)?,
+            known => known,
+        };
+        match guessed {
             // The provers know natural numbers, so an unusable guess for one is just dropped.
             Some(text)
                 if is_natural(protocol, counter)

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use paramcheck_rewriting_protocol::lower;
+use paramcheck_rewriting_rules::lower::expand_shape;
 use paramcheck_rewriting_syntax::ast::data::{Action, Behavior, Block, Kind, StatementKind, Type, TypeBody};
 use paramcheck_rewriting_syntax::ast::{ComponentItem, Item, Model};
 use paramcheck_rewriting_syntax::{parse, print};
@@ -49,6 +50,8 @@ pub enum Edit {
     Let,
     /// `let m = e; n := m;` becomes `n := e;`, and the rest of the block reads `n` in place of `m`.
     Reread,
+    /// The rules that a shape stands for replace it.
+    Rules,
     /// An unbounded clock ticks, and a guard reads it. Unlike the other edits, it keeps only the invariants and
     /// `local_deadlock`, since a step is always enabled. Not every prover supports it.
     Clock,
@@ -56,7 +59,7 @@ pub enum Edit {
 
 impl Edit {
     /// Every edit.
-    pub const ALL: [Edit; 17] = [
+    pub const ALL: [Edit; 18] = [
         Edit::Guard,
         Edit::Toggle,
         Edit::Repeat,
@@ -73,6 +76,7 @@ impl Edit {
         Edit::Statistic,
         Edit::Let,
         Edit::Reread,
+        Edit::Rules,
         Edit::Clock,
     ];
 
@@ -107,12 +111,21 @@ impl Edit {
             Edit::Clock => {
                 Some(format!("{text}\n{CLOCK}\n")).filter(|edited| lower::load(edited).protocol.is_some())
             }
+            Edit::Rules => by_rules(&model),
             Edit::Store => stored(text, &model),
             Edit::Quantify => quantified(text, &model),
             // Some models use keywords as names.
             Edit::Rename => Some(renamed(text, &model)).filter(|edited| parse(edited).diagnostics.is_empty()),
         }
     }
+}
+
+/// Replaces the shape by its rules.
+fn by_rules(model: &Model) -> Option<String> {
+    let mut expanded = expand_shape(model).ok()?;
+    let shape = expanded.items.iter().position(|item| matches!(item, Item::Shape(_)))?;
+    expanded.items.remove(shape);
+    Some(print::print(&expanded))
 }
 
 /// Adds a declaration about the size of the first type that allows it.

@@ -25,6 +25,7 @@ pub mod links;
 pub mod live;
 pub mod locks;
 pub mod messages;
+pub mod neighbors;
 pub mod nets;
 pub mod optional;
 pub mod protocol;

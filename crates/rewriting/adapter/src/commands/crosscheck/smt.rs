@@ -2,6 +2,7 @@
 
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{CheckResult, CheckedBy, Status};
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_smt::{Export, NotValidated};
 use paramcheck_rewriting_strategy::views::smt_properties;
 
@@ -26,7 +27,11 @@ pub(super) fn validate(
     }
 
     let properties = smt_properties(model.subject());
-    let Ok(mut export) = Export::new(&model.protocol, &properties, budget) else { return Ok(false) };
+    let subject = model.subject();
+    let Ok(table) = Table::new(subject.protocol, &subject.signature(subject.goals), budget) else {
+        return Ok(false);
+    };
+    let Ok(mut export) = Export::new(subject.protocol, &table, &properties, budget) else { return Ok(false) };
     match export.validate(STEPS) {
         Ok(steps) => Ok(steps > 0),
         Err(NotValidated::Incomplete(_)) => Ok(false),

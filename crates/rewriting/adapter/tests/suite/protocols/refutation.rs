@@ -376,6 +376,20 @@ fn no_proof_of_deadlock_freedom_by_z3_is_refuted() {
 }
 
 #[test]
+#[ignore = "runs Z3"]
+fn no_proof_about_neighbors_by_z3_is_refuted() {
+    const SEARCH: Search = Search { sizes: 1..=4, max_states: 2_000, work: 2_000 };
+    let row = Row {
+        cases: generate(seeds(30, 1_000), random::neighbors::text),
+        prover: z3::prove,
+        oracles: &[("false", |case, names| SEARCH.each_size(case, names))],
+        confirm: oracles::replays,
+        minimums: &[("models with a proved invariant", OneIn(10)), ("false", OneIn(10))],
+    };
+    row.run();
+}
+
+#[test]
 fn no_verdict_about_idioms_is_refuted() {
     numbers(random::idioms::text, seeds(25, 70), 10);
 }

@@ -13,6 +13,7 @@ use paramcheck_rewriting_test_support::edits::Edit;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every};
 
+use super::installed::Installed;
 use super::{check_watched, emit, load, source};
 use crate::suite::ALL;
 
@@ -22,18 +23,21 @@ fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
 }
 
 fn seeded_verdicts(text: &str, properties: &[&str], seed: u64) -> BTreeMap<String, Verdict> {
+    verdicts_under(text, properties, &Options { seed, ..Options::default() })
+}
+
+fn verdicts_with_z3(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
+    verdicts_under(text, properties, &Options { host: Some(&Installed), ..Options::default() })
+}
+
+fn verdicts_under(text: &str, properties: &[&str], options: &Options<'_>) -> BTreeMap<String, Verdict> {
     let mut model = load(&source(text));
     let requests =
         properties.iter().map(|name| Request { text: (*name).to_owned(), kind: None }).collect_vec();
     let selected = paramcheck_driver::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}", selected.problems);
 
-    let results = check_watched(
-        &*model,
-        &selected.properties,
-        &Options { seed, ..Options::default() },
-        &Budget::unlimited(),
-    );
+    let results = check_watched(&*model, &selected.properties, options, &Budget::unlimited());
     results.unwrap().iter().map(|result| (result.property.name.clone(), result.verdict())).collect()
 }
 
@@ -128,6 +132,22 @@ fn a_clock_hides_no_local_deadlock_and_no_broken_invariant() {
     assert_eq!(lost, [""; 0]);
     let local = compared.iter().filter(|name| *name == LOCAL_DEADLOCK).count();
     assert_enough!(local >= 15 && compared.len() - local >= 5, "{compared:?}");
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn rules_in_place_of_a_shape_lose_no_proof_by_z3() {
+    let models = [
+        ("architectures/hops-lemmas", "goal"),
+        ("architectures/offsets", "goal"),
+        ("architectures/depth", "goal"),
+        ("conservation/buffer-ring-lemmas", "deadlock"),
+    ];
+    for (name, property) in models {
+        let edited = Edit::Rules.apply(&read(&format!("tests/cases/rewriting/{name}.rws"))).unwrap();
+        assert!(!edited.contains("system "), "{edited}");
+        assert_eq!(verdicts_with_z3(&edited, &[property])[property], Verdict::Proved, "{name}");
+    }
 }
 
 /// Whether [`Edit::Clock`] keeps the truth of a property of `text`.

@@ -142,7 +142,7 @@ pub(crate) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     for LocatedAtom { written, creations } in located_atoms(model, system) {
         match lowerer.atom(written) {
             Ok(values) if written.has_brackets() => {
-                let brackets = Override { atoms: creations, values, part: written.part, span: written.span };
+                let brackets = Override { atoms: creations, values, span: written.span };
                 lowerer.protocol.overrides.push(brackets);
             }
             Ok(_) => {}

@@ -1,11 +1,12 @@
 //! Covers one bad cube, with new clauses if necessary, or else refutes the clause that it belongs to.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
 use paramcheck_rewriting_logic::links::Abstraction;
 use paramcheck_rewriting_logic::proof::Cases;
-use paramcheck_rewriting_logic::theory::{Meaning, StepId};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 
@@ -157,6 +158,29 @@ impl Search<'_> {
             }
             Start::Possible(_) | Start::Unknown => Err(Obstacle::Start.into()),
         }
+    }
+
+    /// Adds the facts of the architecture's table as topology lemmas, if they are only about these `relations` and new.
+    /// Returns whether it has added any.
+    pub(crate) fn import_table(&mut self, relations: &[FieldId]) -> Result<bool, Stop> {
+        if self.table.is_some() || relations.iter().all(|relation| *relation == self.theory.left) {
+            return Ok(false);
+        }
+        let first = ClauseId::new(self.clauses.len());
+        self.table = Some(first..first);
+
+        let Search { theory, direct_engine, effort, .. } = self;
+        for fact in effort.metered(TREE_CHECK_COST, |budget| direct_engine.table(theory, budget))? {
+            let Some(shape) = Cube::import_unless_empty(&self.theory, &fact) else { continue };
+            let is_relevant = shape.literals.iter().all(|literal| relations.contains(&literal.place.field()));
+            let includes =
+                |clause| Cover::includes(&Pattern::new(&self.theory, clause), &shape, &self.effort);
+            if is_relevant && !self.proved_clauses().any(|(_, clause)| includes(clause)) {
+                self.decide_shape(&shape)?;
+                self.table = Some(first..ClauseId::new(self.clauses.len()));
+            }
+        }
+        Ok(self.clauses.len() > first.index())
     }
 
     /// Asks the direct engine whether an instance satisfies `abstraction`. Returns the number of a certificate that none does.

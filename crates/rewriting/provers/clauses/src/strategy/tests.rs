@@ -25,6 +25,10 @@ const LOCK: &str = "
 struct NoTopology;
 
 impl DirectEngine for NoTopology {
+    fn table(&mut self, _: &Theory, _: &Budget) -> Result<Vec<Cube>, Stop> {
+        Ok(Vec::new())
+    }
+
     fn decide(&mut self, _: &Theory, _: &Cube, _: &Budget) -> Result<Start, Stop> {
         Ok(Start::Unknown)
     }

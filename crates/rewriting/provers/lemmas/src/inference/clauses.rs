@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use fixedbitset::FixedBitSet;
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, build};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, build, is_same};
 
 use super::laws::summand;
 use super::table::Table;
@@ -136,4 +136,26 @@ pub(super) fn cheapest(table: &Table, rows: &[Row], width: usize, constants: &BT
     Some(table.closed(build::any(
         best.iter().map(|literal| build::having(literal.is_positive, literal.atom.expression(table))),
     )))
+}
+
+/// Returns the invariants that a test at the start of a path holds at its end too, as far as the samples agree.
+pub(super) fn monotone(table: &Table) -> Vec<Expr> {
+    let ([first, last], _) = table.binder(0) else { unreachable!("a path has two ends") };
+    let tests =
+        atoms(table, &BTreeSet::new()).into_iter().filter(|atom| matches!(atom, Atom::Test(_))).collect_vec();
+
+    let mut invariants = Vec::new();
+    for (&premise, &conclusion) in tests.iter().cartesian_product(&tests) {
+        let [at_first, at_last] = [premise, conclusion].map(|atom| atom.expression(table));
+        let is_same_test = at_first.uses(&[first.id]) && is_same(&at_first, &at_last, &[(first.id, last.id)]);
+        let needs_both = table.rows.iter().any(|row| premise.holds(row))
+            && !table.rows.iter().all(|row| conclusion.holds(row));
+        if is_same_test
+            && needs_both
+            && table.rows.iter().all(|row| !premise.holds(row) || conclusion.holds(row))
+        {
+            invariants.push(table.closed(build::any([build::not(at_first), at_last])));
+        }
+    }
+    invariants
 }

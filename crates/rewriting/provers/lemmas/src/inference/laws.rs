@@ -28,7 +28,7 @@ const TOTAL_COST: f64 = 1e6;
 const TOLERANCE: f64 = 1e-9;
 
 /// The nonzero factors of a linear form, by their columns.
-type Form = BTreeMap<usize, i64>;
+pub(super) type Form = BTreeMap<usize, i64>;
 
 /// The search for a law of one scope that is false in one row.
 pub(super) struct Program<'a> {
@@ -36,6 +36,8 @@ pub(super) struct Program<'a> {
     pub(super) row: &'a Row,
     /// The relation of the form to 0: `==` or `<=`.
     pub(super) comparison: Comparison,
+    /// Whether the form may have sums.
+    pub(super) has_sums: bool,
 }
 
 /// Returns the cheapest solution of some programs. Bounds and sizes can look like laws, so no factor may exceed `max_factor`.
@@ -46,12 +48,8 @@ pub(super) fn cheapest(
 ) -> Result<Option<Expr>, Stop> {
     let mut solutions = Vec::new();
     for program in programs {
-        let columns = program.columns();
-        budget.spend((columns.len() * program.table.changes.len() / COEFFICIENTS_PER_CHECK) as u64)?;
-
-        if let Some(form) = program.solve(&columns)
+        if let Some(form) = program.solution(budget)?
             && form.values().all(|factor| factor.abs() <= max_factor)
-            && program.is_solved_by(&form)
         {
             solutions.push((program, form));
         }
@@ -71,12 +69,21 @@ struct Unknown {
 }
 
 impl Program<'_> {
+    /// Returns the cheapest law that is false in the row, if there is one.
+    pub(super) fn solution(&self, budget: &Budget) -> Result<Option<Form>, Stop> {
+        let columns = self.columns();
+        budget.spend((columns.len() * self.table.changes.len() / COEFFICIENTS_PER_CHECK) as u64)?;
+        Ok(self.solve(&columns).filter(|form| self.is_solved_by(form)))
+    }
+
     /// Returns the cheapest of each group of columns that the program cannot distinguish.
     fn columns(&self) -> Vec<usize> {
         let table = self.table;
         let values =
             |column: &usize| table.changes.iter().chain([self.row]).map(|row| row[*column]).collect_vec();
-        let usable = table.columns.iter().positions(|column| !column.is_comparison && !column.may_fail);
+        let usable = table.columns.iter().positions(|column| {
+            !column.is_comparison && !column.may_fail && (self.has_sums || column.level == 0)
+        });
 
         // That a term is always 0 is better said by a clause.
         let changing = usable.filter(|column| table.changes.iter().any(|row| row[*column] != 0));

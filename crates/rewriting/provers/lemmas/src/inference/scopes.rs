@@ -7,13 +7,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
 use paramcheck_base::index::Idx;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::model::{
-    Domain, Expr, ExprKind, Local, LocalId, Protocol, Relation, Statement, Topology, Type, VariableId, build,
+    Domain, Expr, ExprKind, LinkId, Local, LocalId, Protocol, Relation, Statement, Type, VariableId, build,
     is_same,
 };
 use paramcheck_rewriting_protocol::print::expression::{Precedence, Printer};
+use paramcheck_rewriting_ranking::Samples;
+use paramcheck_rewriting_rules::component::TypeId;
 
 use super::Cap;
+use super::table::only_if;
 use crate::terms::{constants, fillings, is_number, reads, with_range};
 
 /// The maximum number of scopes, of the binders of sums in one, and of the tests or numbers below a binder.
@@ -79,27 +83,80 @@ impl Binder {
     }
 }
 
+/// The edges of one link from the components of one type to those of another.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Edges {
+    link: LinkId,
+    types: [TypeId; 2],
+    /// Whether these are the paths of the link, rather than its edges.
+    pub(super) are_paths: bool,
+}
+
+/// Returns the kinds of edges that the samples have, and the kinds of paths of which some have several edges.
+pub(super) fn edges(samples: &Samples<'_>, budget: &Budget) -> Result<BTreeSet<Edges>, Stop> {
+    let mut edges = BTreeSet::new();
+    for (instance, _) in samples.graphs(budget)? {
+        for (link, tuples) in instance.links.enumerate() {
+            let pairs = tuples.iter().filter_map(|tuple| <[_; 2]>::try_from(&tuple[..]).ok()).collect_vec();
+            for &[from, to] in &pairs {
+                edges.insert(Edges {
+                    link,
+                    types: [from, to].map(|end| instance.type_of(end)),
+                    are_paths: false,
+                });
+                for &[_, beyond] in pairs.iter().filter(|[start, _]| *start == to) {
+                    edges.insert(Edges {
+                        link,
+                        types: [from, beyond].map(|end| instance.type_of(end)),
+                        are_paths: true,
+                    });
+                }
+            }
+        }
+    }
+    Ok(edges)
+}
+
 /// The parts of a model from which scopes are built.
 pub(super) struct Vocabulary<'a> {
     protocol: &'a Protocol,
     /// The comparisons of numbers in the steps and the properties.
     comparisons: Vec<&'a Expr>,
     sums: Vec<&'a Expr>,
+    /// The computed values that steps assign to other variables than those which they read, such as `x.clock + DELAY`.
+    values: Vec<&'a Expr>,
+    edges: BTreeSet<Edges>,
     /// The numbers in the text.
     pub(super) constants: BTreeSet<i64>,
 }
 
 impl<'a> Vocabulary<'a> {
     /// Collects the parts of the steps, and of some `errors`.
-    pub(super) fn new(protocol: &'a Protocol, mut errors: Vec<&'a Expr>) -> Self {
+    pub(super) fn new(protocol: &'a Protocol, mut errors: Vec<&'a Expr>, edges: BTreeSet<Edges>) -> Self {
+        let mut values = Vec::new();
         for body in protocol.actions.indices().map(|id| protocol.ideal_body(id)) {
             errors.push(&body.guard);
-            Statement::visit(&body.block, &mut |statement| errors.extend(statement.expressions()));
+            Statement::visit(&body.block, &mut |statement| {
+                errors.extend(statement.expressions());
+                if let Statement::Assign { place, value: Some(value) } = statement
+                    && value.contains(&|part| matches!(part.kind, ExprKind::Arithmetic(..)))
+                    && is_number(protocol, &value.ty)
+                    && !value.mentions(|read| read == place.variable)
+                {
+                    values.push(value);
+                }
+            });
         }
         errors.extend(&protocol.value_sorts.ideal_initial);
 
-        let mut vocabulary =
-            Vocabulary { protocol, comparisons: Vec::new(), sums: Vec::new(), constants: BTreeSet::new() };
+        let mut vocabulary = Vocabulary {
+            protocol,
+            comparisons: Vec::new(),
+            sums: Vec::new(),
+            values,
+            edges,
+            constants: BTreeSet::new(),
+        };
         for expression in errors {
             expression.visit(&mut |part| match &part.kind {
                 ExprKind::Compare(_, sides) if is_number(protocol, &sides[0].ty) => {
@@ -130,19 +187,19 @@ impl<'a> Vocabulary<'a> {
 
     /// Returns the scopes, those with fewer quantifiers first. Adds the `caps` that it reaches.
     pub(super) fn scopes(&self, caps: &mut BTreeSet<Cap>) -> Vec<Scope> {
-        let protocol = self.protocol;
         let empty = Binder::empty();
         let singles = self.components(&empty);
         let pairs = singles.iter().flat_map(|single| self.components(single)).collect_vec();
-        let mut with_laws = [vec![empty.clone()], singles.clone()].concat();
-        let mut links = protocol.architecture.links.indices();
-        if let Some(link) = links.find(|link| {
-            matches!(protocol.topology_of(*link), Some(Topology::Line | Topology::Ring | Topology::Tree))
-        }) {
-            for pair in &pairs {
-                let guard = build::condition(ExprKind::Related(Relation::Link(link), pair.operands.clone()));
-                with_laws.push(Binder { guard, ..pair.clone() });
-            }
+        let mut binders =
+            [&empty].into_iter().chain(&singles).map(|binder| (binder.clone(), true)).collect_vec();
+
+        // A solver cannot lift a lemma about edges to paths. So the one about paths is preferred, which implies it.
+        for edges in self.edges.iter().sorted_by_key(|edges| !edges.are_paths) {
+            let pair = empty.with(edges.types.map(|ty| Domain::Component(ty).into()));
+            let relation =
+                if edges.are_paths { Relation::Closure(edges.link) } else { Relation::Link(edges.link) };
+            let guard = build::condition(ExprKind::Related(relation, pair.operands.clone()));
+            binders.push((Binder { guard, ..pair }, true));
         }
 
         let mut others = Vec::new();
@@ -161,15 +218,30 @@ impl<'a> Vocabulary<'a> {
             }
         }
 
-        let mut binders = with_laws.into_iter().map(|binder| (binder, true)).collect_vec();
         binders.extend(others.into_iter().map(|binder| (binder, false)));
         MAX_SCOPES.apply(&mut binders, caps);
         binders.into_iter().map(|(binder, has_laws)| self.scope(binder, has_laws, caps)).collect()
     }
 
+    /// Returns the scope of one component of type `ty`, with a sum over each kind of its neighbors.
+    pub(super) fn neighborhood(&self, ty: TypeId, caps: &mut BTreeSet<Cap>) -> Scope {
+        let own = Binder::empty().with([Domain::Component(ty).into()]);
+        let mut summands = Vec::new();
+        for (edges, end) in self.edges.iter().filter(|edges| !edges.are_paths).cartesian_product([0, 1]) {
+            if edges.types[end] == ty {
+                let inner = own.with([Domain::Component(edges.types[1 - end]).into()]);
+                let ends = vec![inner.operands[end].clone(), inner.operands[1 - end].clone()];
+                let guard = build::condition(ExprKind::Related(Relation::Link(edges.link), ends));
+                summands.push(self.terms(Binder { guard, ..inner }, 1, caps));
+            }
+        }
+        Scope { own: self.terms(own, 0, caps), summands, comparisons: Vec::new(), has_laws: true }
+    }
+
     fn scope(&self, binder: Binder, has_laws: bool, caps: &mut BTreeSet<Cap>) -> Scope {
         let mut summands = Vec::new();
-        if has_laws {
+        let is_path = matches!(binder.guard.kind, ExprKind::Related(Relation::Closure(_), _));
+        if has_laws && !is_path {
             let mut binders = [self.components(&binder), self.collections(&binder, caps)].concat();
             MAX_BINDERS.apply(&mut binders, caps);
             for inner in binders {
@@ -181,6 +253,12 @@ impl<'a> Vocabulary<'a> {
         let mut own = self.terms(binder, usize::MAX, caps);
         for sum in self.instances(&self.sums, &own.binder, caps) {
             own.numbers.push(with_range(self.protocol, sum));
+        }
+        // Along a link, such a value often bounds a number of the neighbor.
+        if !self.edges.is_empty() {
+            for value in self.instances(&self.values, &own.binder, caps) {
+                own.numbers.push(with_range(self.protocol, value));
+            }
         }
         for Binder { names, .. } in self.components(&Binder::empty()) {
             own.numbers
@@ -251,11 +329,20 @@ impl<'a> Vocabulary<'a> {
         let mut values = binder.operands.clone();
         for variable in protocol.variables.indices() {
             let is_record_set = protocol.member_fields(variable).is_some_and(|fields| fields.len() > 1);
-            if !protocol.is_auxiliary(variable)
-                && protocol.enclosing_value(variable).is_none()
-                && !is_record_set
-            {
-                values.extend(reads(protocol, variable, &binder.operands, caps));
+            if protocol.is_auxiliary(variable) || is_record_set {
+                continue;
+            }
+            match protocol.enclosing_value(variable) {
+                None => values.extend(reads(protocol, variable, &binder.operands, caps)),
+                // An optional number often stands for a message on a link. It counts as 0 while it is absent.
+                Some(flag) if !self.edges.is_empty() && self.is_optional_number(variable, flag) => {
+                    let [flags, numbers] =
+                        [flag, variable].map(|id| reads(protocol, id, &binder.operands, caps));
+                    for (is_present, number) in flags.into_iter().zip_eq(numbers) {
+                        values.push(only_if(is_present, with_range(protocol, number)));
+                    }
+                }
+                Some(_) => {}
             }
         }
 
@@ -274,6 +361,12 @@ impl<'a> Vocabulary<'a> {
             cap.apply(list, caps);
         }
         Terms { binder, tests, numbers }
+    }
+
+    /// Whether `variable` is a number that is present exactly if `flag` is true.
+    fn is_optional_number(&self, variable: VariableId, flag: VariableId) -> bool {
+        let [own, outer] = [variable, flag].map(|id| &self.protocol.variables[id]);
+        is_number(self.protocol, &own.ty) && outer.ty == Type::BOOL && own.indices == outer.indices
     }
 
     /// Returns the tests of a single value.

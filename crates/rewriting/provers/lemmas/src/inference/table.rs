@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use itertools::{Itertools, iproduct};
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_protocol::instance::State;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Local, Protocol, build};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Local, Protocol, Relation, build};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 
 use super::Cap;
@@ -118,9 +118,9 @@ impl Table {
         for condition in conditions {
             let mut products = Vec::from_iter((!is_size || !condition.is_empty()).then(|| condition.clone()));
             for (number, factor) in factors.iter().enumerate().skip(tests.end) {
-                let is_read = !factor
-                    .ideal
-                    .contains(&|part| matches!(part.kind, ExprKind::Sum(..) | ExprKind::Size(_)));
+                let is_read = !factor.ideal.contains(&|part| {
+                    matches!(part.kind, ExprKind::Sum(..) | ExprKind::Size(_) | ExprKind::Arithmetic(..))
+                });
                 if condition.is_empty() || self.has_laws && is_read {
                     products.push([&condition[..], &[number]].concat());
                 }
@@ -228,6 +228,30 @@ impl Table {
         names.iter().rfold(only_if(guard.ideal.clone(), summand), |body, name| {
             integer(ExprKind::Sum(name.clone(), body.into()))
         })
+    }
+
+    /// Returns the own names of the binder of a level, with its guard.
+    pub(super) fn binder(&self, level: usize) -> (&[Local], &Expr) {
+        (&self.levels[level].names, &self.levels[level].guard.ideal)
+    }
+
+    /// Whether the scope ranges over the edges or the paths of a link.
+    pub(super) fn is_about_link(&self) -> bool {
+        matches!(self.levels[0].guard.ideal.kind, ExprKind::Related(..))
+    }
+
+    /// Returns the closure over whose pairs the scope ranges, if it does.
+    pub(super) fn path(&self) -> Option<Relation> {
+        match self.levels[0].guard.ideal.kind {
+            ExprKind::Related(closure @ Relation::Closure(_), _) => Some(closure),
+            _ => None,
+        }
+    }
+
+    /// Keeps the columns that pass a `test`. The table must have no samples yet.
+    pub(super) fn retain(&mut self, test: impl Fn(&Table, usize) -> bool) {
+        let mut is_kept = (0..self.columns.len()).map(|column| test(self, column)).collect_vec().into_iter();
+        self.columns.retain(|_| is_kept.next().expect("each column has been tested"));
     }
 
     /// Returns the formula that `body` holds for all values of the scope.

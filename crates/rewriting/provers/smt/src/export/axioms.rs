@@ -4,9 +4,8 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_protocol::model::{
-    Domain, NONE, Quantifier, SinglePart, Topology, Type, UNBOUNDED, VariableId,
-};
+use paramcheck_rewriting_architecture::component_types;
+use paramcheck_rewriting_protocol::model::{Domain, NONE, Quantifier, Type, UNBOUNDED, VariableId};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::linear::Inequality;
 
@@ -18,7 +17,7 @@ use crate::term::{
 use crate::unroll::MAX_COMPONENTS;
 
 /// The type of a name for any position. It only tells the validation which values to try.
-const POSITIONS: Type =
+pub(super) const POSITIONS: Type =
     Type { domain: Domain::Range { low: -1, high: MAX_COMPONENTS as i64 }, is_optional: false };
 
 impl Export<'_> {
@@ -63,8 +62,7 @@ impl Export<'_> {
 
     /// Returns the user's component types.
     pub(super) fn component_types(&self) -> Vec<TypeId> {
-        let system = &self.protocol.architecture;
-        system.types.indices().filter(|ty| !system.is_bounded(*ty)).collect()
+        component_types(self.protocol)
     }
 
     /// Returns the number of all components.
@@ -82,10 +80,7 @@ impl Export<'_> {
         for ty in self.component_types() {
             axioms.extend(self.component_axioms(ty));
         }
-        for part in self.protocol.single_parts() {
-            axioms.extend(self.part_axioms(part));
-        }
-        if self.is_linear() {
+        if self.table.has_linear_link() {
             axioms.extend(self.filled_positions(formulas));
         }
         for symbol in Export::symbols_in(formulas) {
@@ -94,12 +89,6 @@ impl Export<'_> {
             }
         }
         axioms
-    }
-
-    /// Whether some link follows from the positions.
-    pub(super) fn is_linear(&self) -> bool {
-        let mut links = self.protocol.architecture.links.indices();
-        links.any(|link| matches!(self.protocol.topology_of(link), Some(Topology::Line | Topology::Ring)))
     }
 
     fn is_position(&mut self, term: &Term) -> Term {
@@ -111,37 +100,9 @@ impl Export<'_> {
         let component = self.names.fresh(&Domain::Component(ty).into());
         let size = self.symbol(Meaning::Size(ty), Vec::new());
         let example = self.symbol(Meaning::Example(ty), Vec::new());
-        let is_inhabited = implies(less(integer(0), size.clone()), self.is_in(&example, &component.ty));
-
-        let mut facts = vec![self.is_position(&component.term())];
-        if self.protocol.single_parts().iter().any(|part| part.ty == ty) {
-            facts.push(implies(at_most(size, integer(1)), equal(component.term(), example)));
-        }
-        [is_inhabited, self.forall(&[component], all(facts))]
-    }
-
-    /// Returns the axioms about the type and the position of a single part.
-    fn part_axioms(&mut self, part: SinglePart) -> Vec<Term> {
-        let mut aliases = Vec::new();
-        aliases.extend(part.brackets.map(|position| self.symbol(Meaning::Marked(position), Vec::new())));
-        aliases.extend(part.to_the_left.map(|count| integer(count as i64)));
-        aliases.extend(part.to_the_right.map(|count| total([self.total_size(), integer(-1 - count as i64)])));
-        let Some(component) = aliases.first() else { return Vec::new() };
-
-        let mut axioms = aliases.iter().map(|alias| equal(component.clone(), alias.clone())).collect_vec();
-        axioms.push(self.symbol(Meaning::Member(part.ty), vec![component.clone()]));
-        if let Some(own) = part.brackets {
-            for other in self
-                .protocol
-                .single_parts()
-                .iter()
-                .filter_map(|other| other.brackets)
-                .filter(|other| *other < own)
-            {
-                axioms.push(not(equal(component.clone(), self.symbol(Meaning::Marked(other), Vec::new()))));
-            }
-        }
-        axioms
+        let is_inhabited = implies(less(integer(0), size), self.is_in(&example, &component.ty));
+        let has_position = self.is_position(&component.term());
+        [is_inhabited, self.forall(&[component], has_position)]
     }
 
     /// Returns the axiom that each position has a component of exactly one type. Its instances for the ends, and for the
@@ -188,16 +149,19 @@ impl Export<'_> {
 
     /// Returns a consequence of the initial condition that reads no variable that an action assigns.
     pub(super) fn unchanged_start(&mut self) -> Term {
-        let actions = self.steps.iter().filter(|(moment, _)| **moment != Moment::Start);
-        let assigned = actions.flat_map(|(_, step)| &step.writes).map(|write| write.variable).collect();
-
         let start = self.steps[&Moment::Start].clone();
         let mut conjuncts = vec![start.fires.clone()];
         for write in &start.writes {
             let current = self.symbol(Meaning::Variable(write.variable), write.operands.clone());
             conjuncts.push(self.forall(&write.path.loops, equal(current, write.value.clone())));
         }
-        self.weakened(&all(conjuncts), &assigned)
+        self.weakened(&all(conjuncts), &self.assigned_variables())
+    }
+
+    /// Returns the variables that some action assigns.
+    pub(super) fn assigned_variables(&self) -> BTreeSet<VariableId> {
+        let actions = self.steps.iter().filter(|(moment, _)| **moment != Moment::Start);
+        actions.flat_map(|(_, step)| &step.writes).map(|write| write.variable).collect()
     }
 
     /// Replaces each literal that reads one of the `variables` by `true`.

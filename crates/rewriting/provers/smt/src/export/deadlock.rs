@@ -63,7 +63,7 @@ impl Export<'_> {
         );
         for (parameter, name) in action.parameters.iter().zip_eq(&names) {
             let leaves_it = |part: &Expr| matches!(&part.kind, ExprKind::Related(Relation::Link(_), ends) if ends.first().is_some_and(|end| end.is_local(parameter.id)));
-            if self.is_linear() && ideal.guard.contains(&leaves_it) {
+            if self.table.has_linear_link() && ideal.guard.contains(&leaves_it) {
                 self.add_borders(name, &ideal.guard)?;
             }
         }

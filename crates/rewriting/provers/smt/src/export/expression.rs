@@ -5,7 +5,7 @@ use std::slice;
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;
-use paramcheck_rewriting_protocol::model::Topology;
+use paramcheck_rewriting_architecture::Linear;
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Reads, Relation, Type, VariableId,
 };
@@ -266,6 +266,7 @@ impl Export<'_> {
             body = inner;
         }
         let Evaluated { value, fault } = self.evaluate(body, writes)?;
+        let owner = self.owner(body, &names);
         self.locals = outer;
 
         // The sum axiom needs almost all summands to be 0. Confinement ensures that only for those without a fault.
@@ -280,11 +281,34 @@ impl Export<'_> {
         if !is_finite {
             summand = choice(fault.clone(), integer(0), summand);
         }
-        Ok(Evaluated { value: self.sum(&names, summand, sum.is_count()), fault: self.exists(&names, fault) })
+        Ok(Evaluated {
+            value: self.sum(&names, summand, sum.is_count(), owner),
+            fault: self.exists(&names, fault),
+        })
+    }
+
+    /// Returns the component that the `summand` of a sum over `names` links with one of these, if there is one.
+    fn owner(&self, summand: &Expr, names: &[Name]) -> Option<Term> {
+        let mut owner = None;
+        summand.visit(&mut |part| {
+            let ExprKind::Related(Relation::Link(_) | Relation::Closure(_), ends) = &part.kind else {
+                return;
+            };
+            let ends = ends.iter().filter_map(|end| match &end.kind {
+                ExprKind::Local(id) => self.locals.get(id),
+                _ => None,
+            });
+            let (summed, others): (Vec<_>, Vec<_>) =
+                ends.partition(|end| names.iter().any(|name| name.term() == **end));
+            if let ([_], [other], None) = (&summed[..], &others[..], &owner) {
+                owner = Some((*other).clone());
+            }
+        });
+        owner
     }
 
     /// Returns the sum of `summand` over all values of `names`.
-    fn sum(&mut self, names: &[Name], summand: Term, is_count: bool) -> Term {
+    fn sum(&mut self, names: &[Name], summand: Term, is_count: bool, owner: Option<Term>) -> Term {
         let (used, free): (Vec<_>, Vec<_>) =
             summand.free_names().into_iter().partition(|name| names.contains(name));
         if summand == integer(0) {
@@ -304,7 +328,9 @@ impl Export<'_> {
         let mut renaming = free.iter().chain(names).cloned().zip_eq(renamed).collect();
         let body = summand.substituted(&mut renaming, &mut numbering);
 
-        let sum = Sum { parameters, names: bound, body, is_count };
+        let owner = owner.filter(|owner| owner.free_names().iter().all(|name| free.contains(name)));
+        let owner = owner.map(|owner| owner.substituted(&mut renaming, &mut numbering));
+        let sum = Sum { parameters, names: bound, body, is_count, owner };
         self.symbol(Meaning::Sum(Rc::new(sum)), free.iter().map(Name::term).collect())
     }
 
@@ -319,27 +345,27 @@ impl Export<'_> {
             let counted = places.iter().filter(|(owner, _)| *owner == ty);
             let is_counted =
                 any(counted.map(|(_, state)| equal(current.clone(), integer(states.values[*state]))));
-            counts.push(self.sum(&[name], indicator(is_counted), true));
+            counts.push(self.sum(&[name], indicator(is_counted), true, None));
         }
         Ok(total(counts))
     }
 
     /// Translates a relation. Those of a line or a ring follow from the positions.
-    fn related(&mut self, relation: Relation, arguments: Vec<Term>) -> Term {
+    pub(super) fn related(&mut self, relation: Relation, arguments: Vec<Term>) -> Term {
         let exist = all(arguments.iter().map(|argument| at_most(integer(0), argument.clone())));
-        let topology = match relation {
-            Relation::Link(link) | Relation::Closure(link) => self.protocol.topology_of(link),
+        let linear = match relation {
+            Relation::Link(link) | Relation::Closure(link) => self.table.linear(link),
             Relation::Tree(_) => None,
         };
 
-        let holds = match (relation, topology, &arguments[..]) {
+        let holds = match (relation, linear, &arguments[..]) {
             (Relation::Tree(TreeRelation::Left), _, [from, to])
-            | (Relation::Closure(_), Some(Topology::Line), [from, to]) => less(from.clone(), to.clone()),
-            (Relation::Closure(_), Some(Topology::Ring), _) => truth(true),
-            (Relation::Link(_), Some(Topology::Line), [from, to]) => {
+            | (Relation::Closure(_), Some(Linear::Line), [from, to]) => less(from.clone(), to.clone()),
+            (Relation::Closure(_), Some(Linear::Ring), _) => truth(true),
+            (Relation::Link(_), Some(Linear::Line), [from, to]) => {
                 equal(total([from.clone(), integer(1)]), to.clone())
             }
-            (Relation::Link(_), Some(Topology::Ring), [from, to]) => {
+            (Relation::Link(_), Some(Linear::Ring), [from, to]) => {
                 let next = total([from.clone(), integer(1)]);
                 equal(choice(equal(next.clone(), self.total_size()), integer(0), next), to.clone())
             }

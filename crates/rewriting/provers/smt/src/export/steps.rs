@@ -42,6 +42,22 @@ pub(crate) struct Write {
     pub(crate) value: Term,
 }
 
+/// The initial values of an element of a variable, for some of its owners.
+struct InitialCase {
+    test: Term,
+    /// `None` stands for all values.
+    values: Option<Vec<Term>>,
+}
+
+/// Returns the term that is the result for the first of the `cases` whose test holds. The last case needs no test.
+fn by_cases(cases: &[InitialCase], mut results: Vec<Term>) -> Term {
+    let last = results.pop().expect("there is a case");
+    cases
+        .iter()
+        .zip(results)
+        .rfold(last, |otherwise, (case, result)| choice(case.test.clone(), result, otherwise))
+}
+
 impl Export<'_> {
     /// Adds the initial states and all actions.
     pub(super) fn add_steps(&mut self) -> Exported<()> {
@@ -78,16 +94,20 @@ impl Export<'_> {
         for variable in protocol.variables.indices().filter(|id| !protocol.is_arithmetic(*id)) {
             let loops = operand_types(protocol, variable).iter().map(|ty| self.names.fresh(ty)).collect_vec();
             let operands = loops.iter().map(Name::term).collect_vec();
-            let Some(values) = self.initial_values(variable, &operands) else { continue };
+            let cases = self.initial_values(variable, &operands);
 
-            if let [value] = &values[..] {
+            let single = cases.iter().map(|case| case.values.iter().flatten().exactly_one().ok().cloned());
+            if let Some(values) = single.collect::<Option<Vec<_>>>() {
+                let value = by_cases(&cases, values);
                 let path = Path { loops, condition: truth(true) };
-                writes.push(Write { path, variable, operands, value: value.clone() });
-            } else {
+                writes.push(Write { path, variable, operands, value });
+            } else if cases.iter().any(|case| case.values.is_some()) {
                 let current = self.symbol(Meaning::Variable(variable), operands);
-                tests.push(
-                    self.forall(&loops, any(values.into_iter().map(|value| equal(current.clone(), value)))),
-                );
+                let is_among = |case: &InitialCase| match &case.values {
+                    Some(values) => any(values.iter().map(|value| equal(current.clone(), value.clone()))),
+                    None => truth(true),
+                };
+                tests.push(self.forall(&loops, by_cases(&cases, cases.iter().map(is_among).collect())));
             }
         }
 
@@ -98,9 +118,9 @@ impl Export<'_> {
         Ok(Step { arguments: Vec::new(), fires: all(tests), fault: truth(false), writes })
     }
 
-    /// Returns the values with which an element of a variable can start; `None` for all. Any component may start with a
-    /// value in brackets, unless that belongs to a single part of a shape.
-    fn initial_values(&mut self, variable: VariableId, operands: &[Term]) -> Option<Vec<Term>> {
+    /// Returns the values with which an element of a variable can start: for the owners with each of the brackets that
+    /// set it, and last for all others.
+    fn initial_values(&mut self, variable: VariableId, operands: &[Term]) -> Vec<InitialCase> {
         let protocol = self.protocol;
         let declared = &protocol.variables[variable];
         let listed = |initial: &Initial| match initial {
@@ -113,31 +133,22 @@ impl Export<'_> {
             Initial::Neighbor(_) => unreachable!("the user has declared the variable"),
         };
 
-        let singles = protocol.single_parts();
-        let mut values = listed(&declared.initial)?;
-        let mut marked = Vec::new();
-        for (position, brackets) in protocol.overrides.iter().enumerate() {
+        let mut cases = Vec::new();
+        for (mark, brackets) in protocol.overrides.iter().enumerate() {
             for (_, initial) in brackets.values.iter().filter(|(id, _)| *id == variable) {
-                match &listed(initial)?[..] {
-                    [value] if singles.iter().any(|part| part.brackets == Some(position)) => {
-                        marked.push((position, value.clone()))
-                    }
-                    given => values.extend_from_slice(given),
-                }
+                cases.push(InitialCase {
+                    test: self.is_marked(mark, operands[0].clone()),
+                    values: listed(initial),
+                });
             }
         }
 
         // If every atom has brackets, the declaration needs no value.
-        if values.is_empty() {
-            values.extend(marked.first().map(|(_, value)| value.clone()));
+        let values = listed(&declared.initial);
+        if cases.is_empty() || values.as_ref().is_none_or(|values| !values.is_empty()) {
+            cases.push(InitialCase { test: truth(true), values });
         }
-        for (position, own) in marked {
-            let is_marked = equal(operands[0].clone(), self.symbol(Meaning::Marked(position), Vec::new()));
-            for value in &mut values {
-                *value = choice(is_marked.clone(), own.clone(), value.clone());
-            }
-        }
-        Some(values)
+        cases
     }
 
     fn action(&mut self, action: &Action, ideal: &Body) -> Exported<Step> {

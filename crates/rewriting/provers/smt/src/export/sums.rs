@@ -15,15 +15,15 @@ use paramcheck_rewriting_protocol::model::{Arithmetic, Type, VariableId};
 use super::steps::Step;
 use super::{Export, Meaning, Sum};
 use crate::term::{
-    Head, Name, Operator, SymbolId, Term, all, apply, choice, equal_tuples, implies, integer, less, not,
-    times, total,
+    Head, Name, Operator, Term, all, choice, equal_tuples, implies, integer, less, not, times, total,
 };
 
 /// The maximum number of sums over the same types that sum axioms relate in one query.
 const MAX_SUMS: usize = 12;
 
-/// The maximum number of named elements in a sum axiom.
+/// The maximum number of named elements in a sum axiom, and of those that the architecture adds.
 const MAX_NAMED: usize = 5;
+const MAX_FURTHER: usize = 3;
 
 /// The number of nodes after which a query gets no further sum axioms about the same types.
 const MAX_NODES: usize = 200_000;
@@ -49,6 +49,8 @@ struct Total {
     signs: Vec<i64>,
     /// The variable for the length of the sequence over which it ranges, if any, with the arguments of the sum.
     sequence: Option<(VariableId, Rc<[Term]>)>,
+    /// The component over whose neighbors it ranges, if it does.
+    owner: Option<Term>,
     /// Whether a premise of the query has it.
     is_assumed: bool,
 }
@@ -74,7 +76,14 @@ fn is_closed(term: &Term) -> bool {
 
 impl Export<'_> {
     /// Returns instances of the sum axiom for the sums in some `formulas`: an obligation about `step`, and its premises.
-    pub(crate) fn sum_axioms(&mut self, formulas: &[Term], step: &Step, wanted: SumAxioms) -> Vec<Term> {
+    /// The `further` constants are only named elements.
+    pub(crate) fn sum_axioms(
+        &mut self,
+        formulas: &[Term],
+        further: &[Term],
+        step: &Step,
+        wanted: SumAxioms,
+    ) -> Vec<Term> {
         // The assigned elements come first, since each changes a sum.
         let mut applications = Vec::new();
         for write in step.writes.iter().filter(|write| write.path.loops.is_empty()) {
@@ -98,7 +107,7 @@ impl Export<'_> {
         let mut sum_axioms = Vec::new();
         for mut family in self.families(&applications, formulas) {
             let named = if wanted.has_named_elements {
-                self.named(&family, &applications, wanted)
+                self.named(&family, &applications, further, wanted)
             } else {
                 Vec::new()
             };
@@ -108,7 +117,9 @@ impl Export<'_> {
 
             let mut nodes = 0;
             for mut combination in combinations(&family.totals, wanted.sums) {
-                if !wanted.mixes_sequences && mixes_sequences(&combination) {
+                // The neighbors of two components have little to do with each other.
+                let has_one_owner = combination.iter().filter_map(|(_, sum)| sum.owner.as_ref()).all_equal();
+                if !has_one_owner || !wanted.mixes_sequences && mixes_sequences(&combination) {
                     continue;
                 }
 
@@ -173,7 +184,7 @@ impl Export<'_> {
         let mut families: Vec<Family> = Vec::new();
         for value in closed {
             let Some(Meaning::Sum(sum)) = self.meaning(&value).cloned() else { unreachable!("it is a sum") };
-            let Sum { parameters, names, body, is_count } = &*sum;
+            let Sum { parameters, names, body, is_count, owner } = &*sum;
             let has_types = |family: &Family| {
                 family.names.iter().map(|name| &name.ty).eq(names.iter().map(|name| &name.ty))
             };
@@ -198,7 +209,16 @@ impl Export<'_> {
                 None
             };
             let is_assumed = matches!(value.head, Head::Symbol(symbol) if assumed.contains(&symbol));
-            family.totals.push(Total { value, summand, is_count: *is_count, signs, sequence, is_assumed });
+            let owner = owner.as_ref().map(|owner| self.at(owner, parameters, &value.operands));
+            family.totals.push(Total {
+                value,
+                summand,
+                is_count: *is_count,
+                signs,
+                sequence,
+                owner,
+                is_assumed,
+            });
             family.totals.truncate(MAX_SUMS);
         }
         families
@@ -209,12 +229,6 @@ impl Export<'_> {
         let mut constants = Vec::new();
         let mut reads = Vec::new();
         let mut example = None;
-        for part in self.protocol.single_parts().iter().filter(|part| ty.component() == Some(part.ty)) {
-            let is_marked = |id: &SymbolId| {
-                part.brackets.is_some_and(|position| self.symbols[*id].meaning == Meaning::Marked(position))
-            };
-            reads.extend(self.symbols.indices().find(is_marked).map(|id| apply(id, Vec::new())));
-        }
         for term in applications {
             match self.meaning(term) {
                 Some(Meaning::Example(owner)) if ty.component() == Some(*owner) => {
@@ -239,7 +253,13 @@ impl Export<'_> {
     }
 
     /// Returns the elements at which a summand reads what the query assigns or reads, and the components that it names.
-    fn named(&self, family: &Family, applications: &[Term], wanted: SumAxioms) -> Vec<Vec<Term>> {
+    fn named(
+        &self,
+        family: &Family,
+        applications: &[Term],
+        further: &[Term],
+        wanted: SumAxioms,
+    ) -> Vec<Vec<Term>> {
         let mut reads = Vec::new();
         for sum in &family.totals {
             sum.summand.visit(&mut |part| {
@@ -268,6 +288,11 @@ impl Export<'_> {
             }
         }
         named.truncate(MAX_NAMED);
+        if let [name] = &family.names[..] {
+            let is_of_type =
+                |term: &&Term| matches!(self.meaning(term), Some(Meaning::Constant(ty)) if *ty == name.ty);
+            named.extend(further.iter().filter(is_of_type).take(MAX_FURTHER).map(|term| vec![term.clone()]));
+        }
         named
     }
 
@@ -284,6 +309,7 @@ impl Export<'_> {
             is_count: true,
             signs: BOTH.to_vec(),
             sequence: None,
+            owner: None,
             is_assumed: false,
         })
     }

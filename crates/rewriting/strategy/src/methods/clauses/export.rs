@@ -1,7 +1,7 @@
 //! The proof obligations of a safety property, in SMT-LIB.
 
 use paramcheck_base::index::Idx;
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_clauses::{Options, Outcome, smt};
 use paramcheck_rewriting_smt::{Export, NoExport};
@@ -49,7 +49,10 @@ impl Problem<'_> {
         let Some(position) = properties.iter().position(|property| property.name == name) else {
             return Ok(Err(NoExport::Unsupported("the property is neither an invariant nor `fault`")));
         };
-        Ok(Export::new(self.subject.protocol, &properties, budget)
+        let Ok(table) = self.architecture(budget) else {
+            return Ok(Err(budget.check().err().unwrap_or(Stop::Work).into()));
+        };
+        Ok(Export::new(self.subject.protocol, table, &properties, budget)
             .and_then(|mut export| export.script(position)))
     }
 }

@@ -12,6 +12,7 @@ use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_interface::Bug;
+use paramcheck_rewriting_architecture::{Table, tested_relations};
 use paramcheck_rewriting_automata::outcome::{self, NoExplorer};
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
@@ -28,6 +29,7 @@ use paramcheck_rewriting_logic::proof::{Cases, Proof, Provenance, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Range, Theory};
 use paramcheck_rewriting_protocol::model::BUILT_IN_LEMMA;
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::error::ErrorFormula;
 use paramcheck_rewriting_translation::theory::Translation;
 use rustc_hash::FxHashMap;
@@ -47,6 +49,7 @@ pub(crate) const SEARCH_WORK: u64 = 30_000;
 
 /// The direct engine on the skeleton of a theory.
 struct Starts<'a> {
+    protocol: &'a Protocol,
     skeleton: &'a Skeleton,
     decider: Decider<'a>,
     decided: Rc<RefCell<Decided>>,
@@ -63,6 +66,11 @@ struct Decided {
 }
 
 impl DirectEngine for Starts<'_> {
+    fn table(&mut self, theory: &Theory, budget: &Budget) -> Result<Vec<Cube>, Stop> {
+        let table = Table::new(self.protocol, &tested_relations(self.protocol, []), budget)?;
+        Ok(table.universal_facts().filter_map(|fact| fact.premises(self.protocol, theory)).collect())
+    }
+
     fn decide(&mut self, theory: &Theory, cube: &Cube, budget: &Budget) -> Result<Start, Stop> {
         let mut decided = self.decided.borrow_mut();
         if decided.certificates.contains_key(cube) {
@@ -131,8 +139,12 @@ impl<'a> ClauseProver<'a> {
         options: Options,
     ) -> Self {
         let starts = Rc::default();
-        let engine =
-            Starts { skeleton, decider: Decider::new(&skeleton.system), decided: Rc::clone(&starts) };
+        let engine = Starts {
+            protocol: translation.protocol,
+            skeleton,
+            decider: Decider::new(&skeleton.system),
+            decided: Rc::clone(&starts),
+        };
         let properties = claims.iter().map(|claim| (claim.name, claim.property.clone())).collect();
         ClauseProver {
             translation,

@@ -1,6 +1,7 @@
 //! Finds the states that explain why a ranking was not proved. This work is done only for an unknown result.
 
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::Argument;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
@@ -57,7 +58,11 @@ fn counterexample(
         Property { source, goal: translation.goal(source).ok()?, is_wanted: true, is_obligation: true };
     let mut reachable = Samples::new(&monitor.protocol, monitor.signature());
     reachable.complete(budget).ok()?;
-    let generated = invariants::conjecture(monitor, &reachable, argument, budget).ok()?;
+    let mut architecture = Table::default();
+    if invariants::needs_architecture(&reachable, argument) {
+        architecture = Table::new(&monitor.protocol, &monitor.signature(), budget).ok()?;
+    }
+    let generated = invariants::conjecture(monitor, &reachable, argument, &architecture, budget).ok()?;
     let mut claims = vec![Claim { property, name: "the open obligation" }];
     claims.extend(lemmas(&monitor.protocol, &generated, &mut translation));
 

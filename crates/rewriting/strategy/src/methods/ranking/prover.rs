@@ -6,6 +6,7 @@ use std::borrow::Cow;
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::Bug;
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::ranking::Obligations;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Ranking};
@@ -24,7 +25,7 @@ use paramcheck_rewriting_translation::theory::NoTheory;
 use super::discharge::Discharge;
 use super::restarts::Restarts;
 use crate::methods::clauses::prover::{SEARCH_WORK, Searched};
-use crate::work::{SAMPLES, metered};
+use crate::work::{SAMPLES, SETS, metered, translating};
 
 /// The reason why there is no proof.
 #[derive(Debug)]
@@ -57,6 +58,8 @@ pub struct RankingProver<'a> {
     /// The choice of those steps, if the prover may drop any.
     draining: Option<Draining<'a>>,
     pub(crate) samples: Samples<'a>,
+    /// The facts about the architecture, once an argument has needed them.
+    architecture: Table,
     /// The names of the invariants that the proof establishes, once there is one.
     pub(crate) invariants: Vec<String>,
     pub(crate) hints: Hints,
@@ -105,6 +108,7 @@ impl<'a> RankingProver<'a> {
             monitor: Cow::Borrowed(monitor),
             draining: None,
             samples,
+            architecture: Table::default(),
             invariants: Vec::new(),
             hints: Hints::default(),
             restarts: Restarts::new(seed),
@@ -358,7 +362,7 @@ impl<'a> RankingProver<'a> {
 
     /// Translates the obligations of an argument. The model's own invariants serve as lemmas.
     fn begin(
-        &self,
+        &mut self,
         argument: &Argument,
         granted: &Fairness,
         depth: Depth,
@@ -369,8 +373,13 @@ impl<'a> RankingProver<'a> {
             Err(Rejection::Stopped(stop)) => return Err(stop.into()),
             Err(other) => return Err(NoRanking::Gap(Gap::Unsupported(other.to_string()))),
         };
+        if invariants::needs_architecture(&self.samples, argument) && self.architecture.facts().is_empty() {
+            let build =
+                |budget: &Budget| Table::new(&self.monitor.protocol, &self.monitor.signature(), budget);
+            self.architecture = translating(budget, SETS, build)?;
+        }
         let mut generated = metered(budget, SAMPLES, |budget| {
-            invariants::conjecture(&self.monitor, &self.samples, argument, budget)
+            invariants::conjecture(&self.monitor, &self.samples, argument, &self.architecture, budget)
         })?;
         if self.monitor.case.is_some() && !self.hints.skipped.conservation {
             let protocol = &self.monitor.protocol;

@@ -1,15 +1,17 @@
 //! The work of one turn of Z3. It adds its results to the facts, and charges all work to the turn.
 
 use itertools::Itertools;
+use log::info;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_lemmas::inference::{Failure, Hopeless, Inference, Lemma};
 use paramcheck_rewriting_lemmas::places::place_invariants;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::model::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_smt::{
-    Counterexample, Export, Gap, Moment, NoExport, Outcome, Property, SolverFailure,
+    Counterexample, Export, Gap, Moment, NoExport, Outcome, Premises, Property, SolverFailure,
 };
 use paramcheck_rewriting_unfolding::unfold::unfold;
 
@@ -146,27 +148,53 @@ impl<'w, 's> Worker<'w, 's> {
         candidates
     }
 
+    /// Returns the facts about the architecture.
+    pub(super) fn table(&self) -> Result<&'s Table, Ending> {
+        self.problem.architecture(self.budget)
+    }
+
     /// Adds the place invariants of the steps to the proved lemmas.
     pub(super) fn prove_place_invariants(&mut self) -> Result<(), Ending> {
         let protocol = self.problem.subject.protocol;
-        let (lemmas, outcomes) = self.run(|solver, budget| {
-            let lemmas = place_invariants(protocol, budget)?;
-            if lemmas.is_empty() {
-                return Ok((lemmas, Vec::new()));
-            }
+        let lemmas = self.run(|_, budget| Ok(place_invariants(protocol, budget)?))?;
+        self.prove_lemmas(&lemmas).map(drop)
+    }
 
-            let properties = lemmas.iter().map(Lemma::property).collect_vec();
-            let all = (0..lemmas.len()).collect_vec();
-            let outcomes = Export::new(protocol, &properties, budget)?.prove(&all, solver)?;
-            Ok((lemmas, outcomes))
+    /// Adds the laws of the neighborhoods to the proved lemmas, and to those of `inference`.
+    pub(super) fn prove_local_laws(&mut self, inference: &mut Inference<'_>) -> Result<(), Ending> {
+        let lemmas = self.run(|_, budget| Ok(inference.local_laws(budget)?))?;
+        inference.lemmas.extend(self.prove_lemmas(&lemmas)?);
+        Ok(())
+    }
+
+    /// Records those `lemmas` that are inductive together, and returns them.
+    fn prove_lemmas(&mut self, lemmas: &[Lemma]) -> Result<Vec<Lemma>, Ending> {
+        if lemmas.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let protocol = self.problem.subject.protocol;
+        let table = self.table()?;
+        let properties = lemmas.iter().map(Lemma::property).collect_vec();
+        let all = (0..lemmas.len()).collect_vec();
+        let outcomes = self.run(|solver, budget| {
+            Ok(Export::new(protocol, table, &properties, budget)?.prove(&all, solver)?)
         })?;
 
+        let mut proved = Vec::new();
         for (lemma, outcome) in lemmas.iter().zip_eq(outcomes) {
-            if matches!(outcome, Outcome::Proved(_)) {
-                self.draft.add(Fact::SmtLemma(lemma.proved()));
+            info!(
+                "z3: {} the law {}",
+                if matches!(outcome, Outcome::Proved(_)) { "proves" } else { "drops" },
+                lemma.text
+            );
+            if let Outcome::Proved(premises) = outcome {
+                let lemma = lemma.proved(premises.facts);
+                self.draft.add(Fact::SmtLemma(lemma.clone()));
+                proved.push(lemma);
             }
         }
-        Ok(())
+        Ok(proved)
     }
 
     /// Records a result for each wanted property, which gets no lemmas but the proved ones.
@@ -214,8 +242,7 @@ impl<'w, 's> Worker<'w, 's> {
         }
 
         // The gaps of this proof are not recorded, since they may be about lemmas that the user has never seen.
-        let is_new = inference.lemmas.len() > self.draft.solved().lemmas.len()
-            || !self.draft.solved().checked.contains(request);
+        let is_new = self.draft.solved().checked.get(request).is_none_or(|had| inference.lemmas.len() > *had);
         if is_new && stated.iter().any(|property| request.wants(property)) {
             self.prove(request, &stated, &inference.lemmas)?;
         }
@@ -232,14 +259,16 @@ impl<'w, 's> Worker<'w, 's> {
         let protocol = self.problem.subject.protocol;
         let properties = stated.iter().copied().chain(lemmas.iter().map(Lemma::property)).collect_vec();
         let wanted = stated.iter().positions(|property| request.wants(property)).collect_vec();
-        let outcomes = self
-            .run(|solver, budget| Ok(Export::new(protocol, &properties, budget)?.prove(&wanted, solver)?))?;
+        let table = self.table()?;
+        let outcomes = self.run(|solver, budget| {
+            Ok(Export::new(protocol, table, &properties, budget)?.prove(&wanted, solver)?)
+        })?;
 
         let mut gaps = Vec::new();
         for (position, outcome) in wanted.into_iter().zip_eq(outcomes) {
             let name = stated[position].name;
             match outcome {
-                Outcome::Proved(premises) => self.record_proof(name, &premises, stated, lemmas),
+                Outcome::Proved(premises) => self.record_proof(name, &premises, stated, lemmas, table),
                 Outcome::Declined(reason) => gaps.push((name, SmtGap::NoExport(reason))),
                 Outcome::Open(gap) => {
                     gaps.push((name, SmtGap::Open(properties[gap.property].name.to_owned(), gap.into())));
@@ -249,23 +278,37 @@ impl<'w, 's> Worker<'w, 's> {
         Ok(gaps)
     }
 
-    /// Records the proof of a property. Its `premises` are positions in `stated` followed by `lemmas`, and all hold.
-    fn record_proof(&mut self, name: &str, premises: &[usize], stated: &[Property<'_>], lemmas: &[Lemma]) {
+    /// Records the proof of a property. Its `premises` have positions in `stated` followed by `lemmas`.
+    fn record_proof(
+        &mut self,
+        name: &str,
+        premises: &Premises,
+        stated: &[Property<'_>],
+        lemmas: &[Lemma],
+        table: &Table,
+    ) {
         self.draft.note_settled(name);
 
+        let mut facts = premises.facts.clone();
         let mut inferred = Vec::new();
-        for position in premises.iter().filter_map(|position| position.checked_sub(stated.len())) {
+        for position in premises.properties.iter().filter_map(|position| position.checked_sub(stated.len())) {
             let lemma = &lemmas[position];
             inferred.push(lemma.text.clone());
+            facts.extend(&lemma.facts);
             if self.draft.solved().lemmas.iter().all(|known| known.text != lemma.text) {
-                self.draft.add(Fact::SmtLemma(lemma.proved()));
+                self.draft.add(Fact::SmtLemma(lemma.proved(&lemma.facts | &premises.facts)));
             }
         }
 
-        let names =
-            premises.iter().filter_map(|position| stated.get(*position)).map(|property| property.name);
+        let names = premises
+            .properties
+            .iter()
+            .filter_map(|position| stated.get(*position))
+            .map(|property| property.name);
         let stated = names.filter(|name| *name != BUILT_IN_LEMMA).map(str::to_owned).collect();
-        self.record(name, Ok(Proof::Smt { stated, inferred }));
+        let facts =
+            facts.into_iter().map(|fact| table.facts()[fact].text(self.problem.subject.protocol)).collect();
+        self.record(name, Ok(Proof::Smt { stated, inferred, facts }));
     }
 
     /// Runs a `task` with the solver, and charges the work of both. The end of the turn does not interrupt it.
@@ -274,7 +317,12 @@ impl<'w, 's> Worker<'w, 's> {
             Some(solver) => solver,
             none => {
                 // An unsupported model is a better reason than a missing program.
-                Export::new(self.problem.subject.protocol, &[], &self.budget.with_work(u64::MAX))?;
+                Export::new(
+                    self.problem.subject.protocol,
+                    &Table::default(),
+                    &[],
+                    &self.budget.with_work(u64::MAX),
+                )?;
                 none.insert(Z3::start(self.problem.tuning, self.budget).map_err(declined)?)
             }
         };

@@ -1,15 +1,11 @@
 //! The lemmas that are inferred for Z3.
 
-use std::path::{Path, PathBuf};
-
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::Options;
-use paramcheck_interface::host::{self, Host, HostError, Session};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::process::Watched;
-use paramcheck_test_support::tools::{Scratch, program};
 
 use super::{Printed, paste, printed_declarations};
+use crate::suite::protocols::installed::Installed;
 
 /// A model whose proof needs a lemma about a copy of `total`, which is missing at first.
 const LEDGER: &str = "type Receipt = {sum: nat, due: nat}; type Folder = {last: nat?, all: seq of nat};
@@ -30,34 +26,6 @@ const COPIES: [[&str; 4]; 7] = [
     ["seq of nat?", "[]", "[total]", "copy[0] != none & copy[0] != total"],
     ["seq of Receipt", "[]", "[{sum: total, due: 0}]", "head(copy).sum != total"],
 ];
-
-/// Runs the Z3 of the tests.
-#[derive(Debug)]
-struct Installed;
-
-impl Host for Installed {
-    fn find(&self, names: &[&str]) -> Option<PathBuf> {
-        Some(program(names[0]).get_program().into())
-    }
-
-    fn scratch(&self) -> Result<Box<dyn host::Scratch>, HostError> {
-        unreachable!("Z3 needs no files")
-    }
-
-    fn start(&self, _: &Path, _: &[String], _: Option<u64>) -> Result<Box<dyn Session>, HostError> {
-        Ok(Box::new(Installed))
-    }
-}
-
-/// The scripts are independent, so each can have a process of its own.
-impl Session for Installed {
-    fn ask(&mut self, script: &str, _: &str, _: &Budget) -> Result<String, HostError> {
-        let folder = Scratch::new();
-        let path = folder.path().join("queries.smt2");
-        std::fs::write(&path, script).unwrap();
-        Ok(String::from_utf8(program("z3").arg(path).output_watched().unwrap().stdout).unwrap())
-    }
-}
 
 fn printed_by_z3(text: &str) -> Printed {
     let options = Options { host: Some(&Installed), ..Options::default() };

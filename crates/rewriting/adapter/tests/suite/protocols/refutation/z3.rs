@@ -4,7 +4,9 @@ use std::cell::Cell;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_architecture::Table;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
+use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::{Expr, Protocol};
 use paramcheck_rewriting_smt::{Export, Outcome, Property, Solver, SolverFailure};
@@ -60,6 +62,11 @@ fn properties<'a>(protocol: &'a Protocol, deadlock: &'a Expr) -> Vec<Property<'a
     properties
 }
 
+fn table(protocol: &Protocol) -> Table {
+    let signature = signature(protocol, protocol.properties.iter().map(|property| &property.error));
+    Table::new(protocol, &signature, &Budget::unlimited()).unwrap()
+}
+
 /// Gives all properties to Z3, also those that a search would refute at once.
 pub(super) fn prove(case: &Case) -> Findings {
     let protocol = case.protocol();
@@ -67,8 +74,9 @@ pub(super) fn prove(case: &Case) -> Findings {
     let properties = properties(&protocol, &deadlock);
     let budget = Budget::unlimited();
     let wanted = (0..properties.len()).collect_vec();
-    let outcomes =
-        Export::new(&protocol, &properties, &budget).unwrap().prove(&wanted, &Z3(Cell::new(100_000)));
+    let outcomes = Export::new(&protocol, &table(&protocol), &properties, &budget)
+        .unwrap()
+        .prove(&wanted, &Z3(Cell::new(100_000)));
 
     let mut label = Some("models with a proved invariant");
     let mut findings = Findings::new();
@@ -92,7 +100,9 @@ fn validate(text: &str, length: usize) -> usize {
     let deadlock = protocol.deadlock();
     let properties = properties(&protocol, &deadlock);
     let budget = Budget::unlimited();
-    Export::new(&protocol, &properties, &budget).map_or(0, |mut export| export.validate(length).unwrap())
+    let table = table(&protocol);
+    Export::new(&protocol, &table, &properties, &budget)
+        .map_or(0, |mut export| export.validate(length).unwrap())
 }
 
 #[test]
@@ -114,6 +124,17 @@ fn the_borders_of_sets_hold_in_real_states() {
     assert!(validate(idle, 30) > 0);
 }
 
+/// These have marked components, paths, two types on two links, and a deadlock with a least clock.
+#[test]
+fn the_facts_about_architectures_hold_in_real_states() {
+    for name in
+        ["depth-lemmas", "digests-lemmas", "multicast-lemmas", "pins", "roles", "credits-lemmas", "unison"]
+    {
+        let path = format!("tests/cases/rewriting/architectures/{name}.rws");
+        assert!(validate(&corpus::read(&path).text, 30) >= 20, "{name}");
+    }
+}
+
 /// These have two names for one component, negative values, and negative dividends.
 #[test]
 fn the_exports_of_the_edge_cases_hold_in_real_states() {
@@ -125,12 +146,13 @@ fn the_exports_of_the_edge_cases_hold_in_real_states() {
 
 #[test]
 fn the_exports_of_random_models_hold_in_real_states() {
-    let generators: [fn(u64) -> String; 7] = [
+    let generators: [fn(u64) -> String; 8] = [
         random::credits::text,
         random::arithmetic::text,
         random::unbounded::small_text,
         random::optional::small_text,
         random::links::text,
+        random::neighbors::text,
         random::idioms::text,
         |seed| random::protocol::text(seed, Fragment::Progress),
     ];

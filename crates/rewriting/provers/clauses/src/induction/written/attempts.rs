@@ -4,6 +4,7 @@
 //! in a small instance may. Only without one does the instantiation engine persist: directed by the goal, with
 //! least elements, with unbounded term depth, and with the facts about the topology that it lacks.
 
+use log::info;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::FieldId;
@@ -54,6 +55,8 @@ enum Attempt {
     DerivationAlongLinks,
     /// The proof of the property from the other invariants, by a least element.
     Least,
+    /// `Directed` again, with the table of the architecture. A refutation that runs out of work shows no missing fact.
+    WithTable,
     /// The instantiation engine with increasing term depth.
     Deepening,
     /// Like `Least`, for the other properties that have been derived from this one.
@@ -129,7 +132,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
             );
         }
         if persistence == Persistence::Long {
-            plan.push((Attempt::Directed, LONG_WORK));
+            plan.extend([(Attempt::Directed, LONG_WORK), (Attempt::WithTable, LONG_WORK)]);
         }
         if persistence >= Persistence::Moderate {
             plan.push((Attempt::Bypass, MODERATE_WORK));
@@ -150,6 +153,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
                     Some(derivation) => self.along_links(derivation),
                     None => continue,
                 },
+                Attempt::WithTable => self.with_table(),
                 Attempt::Least => self.derive_own(),
                 Attempt::Bypass => self.bypass(),
                 Attempt::Directed | Attempt::Deepening => self.with_shapes(attempt),
@@ -289,6 +293,15 @@ impl<'s, 'a> Attempts<'s, 'a> {
             }
         }
         Ok(Ended::Undecided)
+    }
+
+    fn with_table(&mut self) -> Result<Ended, Stop> {
+        if !self.search.import_table(&self.relations)? {
+            return Ok(Ended::Undecided);
+        }
+        info!("as-written: imports the facts about the architecture");
+        self.claims.import_clauses(self.search);
+        self.with_shapes(Attempt::Directed)
     }
 
     /// Alternates between the instantiation engine and the direct engine, which proves the topology lemmas that the
