@@ -169,7 +169,9 @@ impl<'p, 's> Search<'p, 's> {
         let granted = granted(self.problem.subject.fairness, &self.problem.subject.protocol.fairness);
         let mut status = Status::Unknown(None);
         while let (Some(&approach), Status::Unknown(_)) = (self.early.front(), &status) {
-            if approach == Approach::Dropping && *first == First::Thorough {
+            // A small turn would end before either attempt has had its chance.
+            let has_room = budget.work.left() >= 2 * THOROUGH_WORK;
+            if approach == Approach::Dropping && *first == First::Thorough && has_room {
                 status = budget.bounded(THOROUGH_WORK, |budget| {
                     self.attempt(target, draft, &granted, Approach::Thorough, budget)
                 })?;
