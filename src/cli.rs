@@ -19,6 +19,7 @@ mod folders;
 mod gallery;
 mod heading;
 mod host;
+mod lemmas;
 mod model;
 mod options;
 mod outputs;

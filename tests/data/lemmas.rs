@@ -5,6 +5,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use itertools::Itertools;
 use paramcheck::cli::test;
 use paramcheck::languages::ALL;
 use paramcheck::{Budget, Check, Options};
@@ -90,7 +91,8 @@ struct Invariant<'a> {
 
 fn invariants(text: &str) -> Vec<Invariant<'_>> {
     let mut invariants = Vec::new();
-    for (start, keyword) in text.match_indices("\ninvariant ") {
+    let declarations = text.match_indices("\ninvariant ").chain(text.match_indices("\nlemma "));
+    for (start, keyword) in declarations.sorted() {
         let rest = &text[start + keyword.len()..];
         let name = rest.split([' ', '=']).next().unwrap();
         let length = keyword.len() + rest.find(';').unwrap() + 1;

@@ -27,6 +27,7 @@ pub(crate) fn tests() -> Vec<Test> {
     let mut tests = functions![
         a_proof_survives_an_edit_that_keeps_its_invariants,
         a_broken_invariant_is_named_with_its_step,
+        a_broken_invariant_is_named_whichever_engine_has_proved_it,
         a_repair_invents_no_invariant
     ];
     for version in stored::versions() {
@@ -134,6 +135,25 @@ fn a_broken_invariant_is_named_with_its_step() {
     assert_eq!(rejected.code, 1);
     assert_eq!(rejected.output, "rejected: `elect` may violate the invariant `recorded`\n");
     assert_eq!(read_json(&path), written);
+}
+
+fn a_broken_invariant_is_named_whichever_engine_has_proved_it() {
+    let folder = folder("repair-engines");
+    let text = "const BUG = 0;
+        component Client { var holds: bool = false; } system many Client;
+        var free: bool = true;
+        action grant(c: Client) when free | BUG == 1 { c.holds := true; free := false; }
+        action release(c: Client) when c.holds { c.holds := false; free := true; }
+        invariant exclusive = forall a, b in Client: a.holds & b.holds => a == b;
+        lemma taken = forall c in Client: c.holds => !free;";
+    let model = file(&folder, "permit.rws", text);
+    let path = file(&folder, "proof.json", "");
+    for engine in ["direct", "induction"] {
+        assert_eq!(run(&[&model, "-p", "exclusive", "--engine", engine, "--certificate", &path]).code, 0);
+        let rejected = run(&["certify", &model, "BUG=1", &path]);
+        assert_eq!(rejected.code, 1, "{engine}: {rejected:?}");
+        assert!(rejected.output.starts_with("rejected: `grant` may violate the invariant"), "{rejected:?}");
+    }
 }
 
 fn a_repair_invents_no_invariant() {

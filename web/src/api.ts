@@ -207,6 +207,8 @@ export type CheckResult = ({
   formula: string;
   /** The kind of property. */
   kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
+  /** Whether it is declared as a `lemma`, which only serves other properties. */
+  lemma?: boolean;
   /** The name, unique within the model. */
   property: string;
   /** Remarks that help to interpret the verdict, one sentence per entry. */
@@ -520,6 +522,8 @@ export type Document = {
     formula: string;
     /** The kind of property. */
     kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
+    /** Whether it is declared as a `lemma`, which only serves other properties. */
+    lemma?: boolean;
     /** The name, unique within the model. */
     property: string;
     /** Remarks that help to interpret the verdict, one sentence per entry. */
@@ -785,6 +789,8 @@ export type Property = {
   formula: string;
   /** The kind of property. */
   kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
+  /** Whether it is declared as a `lemma`, which only serves other properties. */
+  lemma?: boolean;
   /** The name, unique within the model. */
   property: string;
 };

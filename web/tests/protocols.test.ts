@@ -299,7 +299,7 @@ scenario("a counterexample to induction is a table", async (page) => {
   await see(page, ".induction th", "Node#1");
   await see(page, ".induction mark", "false → true");
   await see(page, ".induction li", "answer()");
-  await see(page, ".failing li", "fresh is not preserved by");
+  await see(page, ".failing pre", "fails");
   await shoot(page, "protocol-induction");
 });
 
@@ -329,7 +329,7 @@ scenario("a counterexample to induction is shown before the verdict", async (pag
     .first();
   if ((await header.getAttribute("aria-expanded")) !== "true") await header.click();
   await see(page, ".induction mark", "→");
-  await see(page, ".failing li", "is not preserved by");
+  await see(page, ".failing pre", "fails");
   await shoot(page, "protocol-early-induction");
 });
 

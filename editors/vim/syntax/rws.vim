@@ -21,7 +21,7 @@ syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/
 syntax match rwsDeclaration /\<\%(live\|unfair\|fair\s\+\%(weak\|strong\)\)\ze\s\+[A-Za-z_*]/
 syntax match rwsFormula /\<\%(always\|eventually\|possible\)\ze\s\+[A-Za-z_#!(]/
 syntax match rwsFormula /\%(=\s*\)\@<=terminates\ze\s*;/
-syntax match rwsDeclaration /\<\%(const\|param\|type\|var\|def\|action\|invariant\)\ze\s\+[A-Za-z_]/
+syntax match rwsDeclaration /\<\%(const\|param\|type\|var\|def\|action\|invariant\|lemma\)\ze\s\+[A-Za-z_]/
 syntax match rwsDeclaration /\%(\<type\s\+\k\+\s\+\)\@80<=ordered\>/
 syntax match rwsControl /\<\%(with\|forall\|exists\|for\|let\|other\|many\|by\)\ze\s\+[A-Za-z_]/
 syntax match rwsControl /\%([[:alnum:]_')\]}]\s\+\)\@20<=is\ze\s\+\%(in\>\)\@![A-Za-z_]/

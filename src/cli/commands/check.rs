@@ -24,6 +24,7 @@ use crate::cli::command::{Command, Run};
 use crate::cli::error::Error;
 use crate::cli::exit::Exit;
 use crate::cli::heading::Printed;
+use crate::cli::lemmas::{Lemmas, Shared};
 use crate::cli::model::{Input, Subject};
 use crate::cli::options::{
     self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
@@ -211,7 +212,15 @@ impl Arguments {
         };
         let mut printed = Printed::new(&subject.model.summary());
         let mut defaults = defaults.iter();
-        task.run(session, &mut |session, mut result, budget| {
+        let style = session.style(self.full.full);
+        let format =
+            |result: &CheckResult| text::result(result, &style, &|command| input.format_command(command));
+
+        // Whoever asks for details, or for a lemma by its name, gets its own result.
+        let has_details = session.is_json() || self.why || style.verbose || self.full.full;
+        let shares_lines = !has_details && !options.has_named_properties && self.engines.engine.len() <= 1;
+        let mut lemmas = Lemmas::default();
+        let checked = task.run(session, &mut |session, mut result, budget| {
             // An engine that declines a property has made no runs.
             if !matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Unsupported)
             {
@@ -245,15 +254,26 @@ impl Arguments {
                     message: &text::claim(&result),
                 });
             }
+            if shares_lines && lemmas.keep(&result) {
+                return Ok(());
+            }
             let explanation = self.explain(session, subject, &result, budget)?;
             if !session.is_json() && !self.presentation.quiet {
                 printed.omit_from(Arc::make_mut(&mut result));
             }
-            let style = session.style(self.full.full);
-            let mut lines = text::result(&result, &style, &|command| input.format_command(command));
+            let mut lines = format(&result);
             lines.extend(explanation.iter().map(|explanation| text::explanation(explanation, &style)));
             session.report(&lines, result, explanation)
-        })
+        });
+
+        for Shared { mut result, names } in lemmas.shared() {
+            if !self.presentation.quiet {
+                printed.omit_from(&mut result);
+            }
+            session.report(&format(&result), Arc::new(result), None)?;
+            names.iter().for_each(|name| session.withdraw(name));
+        }
+        checked
     }
 
     /// Whether a result covers only the instances that the user has selected.
@@ -346,6 +366,7 @@ fn list(session: &Session, subject: &Subject) -> Result<(), Error> {
     let width = columns::width(properties.iter().map(|property| property.name.as_str()), columns::NAMES);
     for property in properties {
         let kind = match property.kind {
+            _ if property.is_lemma => "lemma",
             Kind::Error => "error",
             Kind::Invariant => "invariant",
             Kind::Liveness => "liveness",

@@ -58,7 +58,7 @@ fn each_selected_engine_has_a_column() {
 fn a_missing_program_is_an_error_unless_all_are_selected() {
     let with = |list| ["crosscheck", RING, "-p", "deadlock", "--max-size", "2", "--engine", list];
     assert!(run_without_tools(&with("direct,spin")).errors_of(2).contains("Debian package spin"));
-    assert!(run(&with("spinn")).errors_of(2).contains("direct, mona, z3, explicit, bdd"));
+    assert!(run(&with("spinn")).errors_of(2).contains("direct, induction, mona, z3, explicit, bdd"));
 
     let all = comparisons(&run_without_tools(&[&with("all")[..], &["--json"]].concat()));
     assert_eq!(engines(&all[0]["emulations"]), "bdd,ic3,random,compositional");

@@ -104,12 +104,12 @@ fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
 
     let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
     let header = lines.find(|line| line.contains("checking  fresh"));
-    let note: Vec<_> = lines.take(3).collect();
+    let note: Vec<_> = lines.take(4).collect();
     child.kill().unwrap();
     child.wait().unwrap();
     assert!(header.is_some(), "{note:?}");
-    assert!(note[1].contains("`fresh` is not preserved by"), "{note:?}");
-    assert!(note[2].contains("counterexample to induction"), "{note:?}");
+    assert!(note[2].contains("fresh  fails"), "{note:?}");
+    assert!(note[3].contains("counterexample to induction"), "{note:?}");
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn a_terminal_erases_the_diagnosis_before_the_result_repeats_it() {
         command(&arguments).stdout(terminal.try_clone().unwrap()).stderr(terminal).spawn_watched().unwrap();
 
     let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
-    assert!(lines.any(|line| line.contains("`fresh` is not preserved by")));
+    assert!(lines.any(|line| line.contains("fresh  fails")));
     rustix::process::kill_process(
         rustix::process::Pid::from_raw(child.id() as i32).unwrap(),
         rustix::process::Signal::INT,
@@ -134,5 +134,5 @@ fn a_terminal_erases_the_diagnosis_before_the_result_repeats_it() {
 
     // The cursor goes up, and the screen is cleared from there.
     let (_, remaining) = rest.rsplit_once("A\x1b[J").unwrap();
-    assert!(remaining.contains("`fresh` is not preserved by"), "{rest}");
+    assert!(remaining.contains("fresh  fails"), "{rest}");
 }

@@ -181,7 +181,7 @@ fn a_lens_has_a_diagnosis_while_its_property_is_pending() {
     assert!(is_pending(lens), "the other tests would take this lens for a verdict");
 
     let diagnosis = lens["command"]["arguments"][0]["text"].as_str().unwrap();
-    assert!(diagnosis.contains("`fresh` is not preserved by"), "{diagnosis}");
+    assert!(diagnosis.contains("fresh  fails"), "{diagnosis}");
     editor.end();
 }
 

@@ -44,21 +44,24 @@ export function notesOf(details: Detail[]) {
   return details.filter(({ key }) => key === "note").map(({ text }) => text);
 }
 
-/** Lists the steps that do not preserve each invariant, if `details` has any. */
+/** Shows the steps that are open for each invariant, if `details` has any. The lines of their table are indented. */
 export function FailingSteps({ details }: { details: Detail[] }) {
   const [heading, ...lines] = details.find(({ key }) => key === "failing-steps")?.text.split("\n") ?? [];
   if (!heading) return null;
+  const grid = lines.filter((line) => line.startsWith(" ")).map((line) => line.slice(2));
+  const sentences = lines.filter((line) => !line.startsWith(" "));
   return (
     <div class="induction failing stack">
       <h3>Failing steps</h3>
-      <p>{capitalized(heading)}:</p>
-      <ul>
-        {lines.map((line) => (
-          <li>
-            <Prose text={line} />
-          </li>
-        ))}
-      </ul>
+      <p>
+        <Prose text={capitalized(heading)} />.
+      </p>
+      {grid.length > 0 && <pre tabIndex={0}>{grid.join("\n")}</pre>}
+      {sentences.map((line) => (
+        <p>
+          <Prose text={line} />.
+        </p>
+      ))}
     </div>
   );
 }

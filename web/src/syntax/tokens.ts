@@ -38,7 +38,7 @@ const RULES: Record<string, Rule[]> = {
     [/(?:fair|weak|strong|each|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
     [
-      /(?:const|param|type|var|def|action|invariant|with|forall|exists|for|let|other)(?=\s+[\p{L}_])/uy,
+      /(?:const|param|type|var|def|action|invariant|lemma|with|forall|exists|for|let|other)(?=\s+[\p{L}_])/uy,
       "keyword",
     ],
     [/(?:many|by|(?<=system\s+)(?:line|ring|star|tree))(?=\s+[\p{L}_])|ordered(?=\s*;)/uy, "keyword"],

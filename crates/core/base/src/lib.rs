@@ -2,7 +2,7 @@
 //!
 //! - [`limits`] bounds the time, memory and work of a computation, and [`cluster`] connects its processes.
 //! - [`index`] has typed indices, [`bits`] has bit sets, and [`graph`] has algorithms on directed graphs.
-//! - [`random`] generates reproducible random numbers.
+//! - [`random`] generates reproducible random numbers, and [`parallel`] divides a loop among threads.
 //! - [`comparison`] and [`join`] are building blocks of formulas.
 
 pub mod bits;
@@ -12,4 +12,5 @@ pub mod graph;
 pub mod index;
 pub mod join;
 pub mod limits;
+pub mod parallel;
 pub mod random;

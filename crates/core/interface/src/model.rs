@@ -169,6 +169,9 @@ pub struct Property {
     pub kind: Kind,
     /// The formula in the model's syntax, with parentheses where they are needed.
     pub formula: String,
+    /// Whether it is declared as a `lemma`, which only serves other properties.
+    #[serde(rename = "lemma", default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_lemma: bool,
     /// The position of the declaration, if it is in the model's source.
     #[serde(skip)]
     pub span: Option<Span>,
@@ -211,6 +214,7 @@ impl Property {
             name: name.into(),
             kind,
             formula: formula.into(),
+            is_lemma: false,
             span: None,
             group: 0,
             inclusion,

@@ -24,7 +24,6 @@ mod backwards;
 mod erased;
 mod exploration;
 mod levels;
-mod parallel;
 mod partitioned;
 mod table;
 #[cfg(test)]

@@ -24,7 +24,7 @@ use crate::engines::all_sizes::AllSizes;
 use crate::engines::bounded::Bounded;
 use crate::engines::fixed_sizes::FixedSizes;
 use crate::engines::foreign::Foreign;
-use crate::engines::{DIRECT, MONA, Z3, tuning};
+use crate::engines::{DIRECT, INDUCTION, MONA, Z3, tuning};
 use crate::model::RewritingModel;
 use crate::model::instance::{self, Selected, parse_marking};
 use crate::model::title::title;
@@ -73,7 +73,7 @@ impl Model for RewritingModel {
         if self.selected.is_some() {
             return engine_names();
         }
-        vec![DIRECT, MONA, Z3]
+        vec![DIRECT, INDUCTION, MONA, Z3]
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {

@@ -102,7 +102,7 @@ pub(crate) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
 fn kind_of(safety: &Safety) -> SymbolKind {
     match safety.kind {
         SafetyKind::Error => ERROR,
-        SafetyKind::Invariant => INVARIANT,
+        SafetyKind::Invariant | SafetyKind::Lemma => INVARIANT,
     }
 }
 
@@ -187,7 +187,10 @@ impl<'a> Indexer<'a> {
                             transition.port.iter().for_each(|port| self.builder.announce(PORT, "", port));
                         }
                         ComponentItem::Guard(guard) => self.builder.announce(PORT, "", &guard.port),
-                        ComponentItem::Init(_) | ComponentItem::Final(_) | ComponentItem::Variables(_) => {}
+                        ComponentItem::Init(_)
+                        | ComponentItem::Final(_)
+                        | ComponentItem::FinalWhen(_)
+                        | ComponentItem::Variables(_) => {}
                     }
                 }
             }
@@ -368,6 +371,10 @@ impl<'a> Indexer<'a> {
                 }
                 ComponentItem::Init(set) | ComponentItem::Final(set) => {
                     self.states(parent, set);
+                    continue;
+                }
+                ComponentItem::FinalWhen(constraint) => {
+                    self.values([&constraint.condition]);
                     continue;
                 }
                 ComponentItem::Guard(guard) => {

@@ -20,6 +20,7 @@ use paramcheck_rewriting_wsks::mona::Worker;
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
 
 pub(crate) const DIRECT: &str = "direct";
+pub(crate) const INDUCTION: &str = "induction";
 pub(crate) const MONA: &str = "mona";
 pub(crate) const Z3: &str = "z3";
 
@@ -52,13 +53,18 @@ pub fn mona_worker() -> Option<ExitCode> {
 
 /// Configures the engine with this name.
 pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Failure> {
-    let others: &[MethodId] =
-        if engine == Z3 { &[MethodId::Clauses, MethodId::Sets, MethodId::Equations] } else { &[] };
+    let is_only_induction = engine == INDUCTION;
+    let is_left_out = |method: &&MethodId| match method {
+        MethodId::Clauses | MethodId::Equations => engine == Z3,
+        MethodId::Sets => engine == Z3 || is_only_induction,
+        _ => is_only_induction,
+    };
+    let others = MethodId::ALL.iter().filter(is_left_out).collect::<Vec<_>>();
     let engine = match engine {
         Z3 if options.host.and_then(|host| host.find(&[Z3])).is_none() => {
             return Err(Failure::input(&MISSING_BACKEND, "the program `z3` was not found", INSTALL_Z3));
         }
-        DIRECT | Z3 => EngineChoice::Direct,
+        DIRECT | INDUCTION | Z3 => EngineChoice::Direct,
         MONA if mona::IS_BUILT => EngineChoice::Mona(linked_mona(options)?),
         MONA if options.host.is_none() => {
             return Err(Failure::input(&MISSING_BACKEND, "the engine mona cannot be started here", NO_HOST));
@@ -70,7 +76,7 @@ pub(crate) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Fail
         }
     };
 
-    let mut tuning = Tuning { engine, ..Tuning::new(options)? };
+    let mut tuning = Tuning { engine, is_only_induction, ..Tuning::new(options)? };
     tuning.skipped.extend(others.iter().map(|method| method.name().to_owned()));
     if let Some(name) = tuning.skipped.iter().find(|name| !method_names().contains(name)) {
         let help = format!("possible values: {}", method_names().join(", "));

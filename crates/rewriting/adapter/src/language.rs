@@ -29,10 +29,14 @@ pub use generated::Generated;
 pub struct Rewriting;
 
 /// The engines for all sizes.
-const ENGINES: [Choice; 2] = [
+const ENGINES: [Choice; 3] = [
     Choice {
         name: engines::DIRECT,
         help: "Inductive invariants for all sizes; uses an installed Z3 if necessary",
+    },
+    Choice {
+        name: engines::INDUCTION,
+        help: "Only the invariants as they are written, with a table of the steps that fail",
     },
     Choice { name: engines::MONA, help: "The same invariants as WSkS formulas, decided by MONA" },
 ];

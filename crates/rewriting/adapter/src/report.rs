@@ -24,5 +24,6 @@ pub(crate) mod local_deadlock;
 mod obstacles;
 pub(crate) mod proofs;
 mod smt;
+pub(crate) mod table;
 pub(crate) mod unknown;
 pub(crate) mod warnings;

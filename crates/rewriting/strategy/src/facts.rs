@@ -11,7 +11,7 @@ mod draft;
 mod failing;
 mod solved;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use indexmap::IndexMap;
@@ -19,7 +19,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_automata::record::QueryRecord;
 use paramcheck_rewriting_certificate::data::document::ProvedLemma;
-use paramcheck_rewriting_lemmas::inference::{Cap, Lemma};
+use paramcheck_rewriting_lemmas::inference::Lemma;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_rules::live::Strength;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -28,9 +28,8 @@ use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_search::sweep::{Observations, Unsearched};
 
 pub(crate) use self::draft::Draft;
-pub use self::failing::FailingSteps;
 use self::failing::Failures;
-pub(crate) use self::failing::SurveyedStep;
+pub use self::failing::{FailingSteps, Row};
 pub(crate) use self::solved::Request;
 use self::solved::Solved;
 use crate::derivation::Derivation;
@@ -79,8 +78,8 @@ pub(crate) enum Fact {
     /// The reference semantics must have confirmed a counterexample to induction whose state satisfies all invariants that
     /// are not known to be violated.
     NotPreserved(PropertyId, String),
-    /// A survey of all invariants has left these steps open. It replaces the last survey.
-    Surveyed(Vec<SurveyedStep>),
+    /// This is the table of the open invariants as they are written. It replaces the last one.
+    Table(Vec<Row>),
     /// A prover has proved or refuted the property on its way, so its failing steps no longer matter.
     Settled(PropertyId),
 
@@ -90,8 +89,6 @@ pub(crate) enum Fact {
     SmtLemma(Lemma),
     /// Z3 has tried this request without inferring lemmas.
     SmtChecked(Request),
-    /// The inference of lemmas has reached these caps.
-    SmtCaps(BTreeSet<Cap>),
     /// Z3 has this version.
     SmtVersion(String),
     /// Z3 is missing or has failed. It is not started again.
@@ -174,7 +171,7 @@ impl<'s> Facts<'s> {
     }
 
     /// Lists the tasks in the order in which they were added.
-    pub(crate) fn tasks(&self) -> impl Iterator<Item = &Task<'s>> {
+    pub fn tasks(&self) -> impl Iterator<Item = &Task<'s>> {
         self.tasks.values().map(Arc::as_ref)
     }
 
@@ -255,7 +252,7 @@ impl<'s> Facts<'s> {
                 }
             }
             Fact::NotPreserved(id, step) => self.failures_mut().add_step(id, step),
-            Fact::Surveyed(steps) => self.failures_mut().replace_survey(steps),
+            Fact::Table(rows) => self.failures_mut().replace_table(rows),
             Fact::Settled(id) => self.failures_mut().settle(id),
 
             Fact::SmtResult(id, result) => {
@@ -266,7 +263,6 @@ impl<'s> Facts<'s> {
                 let solved = self.solved_mut();
                 solved.checked.insert(request, solved.lemmas.len());
             }
-            Fact::SmtCaps(caps) => self.solved_mut().caps.extend(caps),
             Fact::SmtVersion(version) => self.solved_mut().version = Some(version),
             Fact::SmtUnavailable(gap) => {
                 self.solved_mut().unavailable = Some(gap);

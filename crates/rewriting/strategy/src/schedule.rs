@@ -326,7 +326,7 @@ impl<'p, 's> Scheduler<'p, 's> {
         let mut ended = job.run(round, group, &self.nodes[id.problem.0].facts, budget);
 
         // The method has stopped only so that its diagnosis is shown, and goes on with the rest of its turn.
-        if let [Err(Ending::Diagnosed), ..] = ended.report.attempts[..] {
+        while let [Err(Ending::Diagnosed), ..] = ended.report.attempts[..] {
             self.publish(id.problem, std::mem::take(&mut ended.report.facts))?;
             if self.nodes[id.problem.0].problem.is_watched {
                 for target in group {

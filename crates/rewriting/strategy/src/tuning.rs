@@ -114,6 +114,8 @@ pub struct Tuning {
     pub invariants: InvariantChoice,
     /// Whether the user has chosen the kinds of invariants, so that no other kind of proof is wanted.
     pub has_chosen_invariants: bool,
+    /// Whether the invariants are only checked as they are written.
+    pub is_only_induction: bool,
     /// Whether the provers go on beyond their default work limits, until the deadline.
     pub uses_all_time: bool,
     /// Whether the properties are only conjectures, which get a brief search and no diagnosis.
@@ -201,6 +203,7 @@ impl Default for Tuning {
             has_chosen_invariants: true,
             uses_all_time: false,
             has_conjectures: false,
+            is_only_induction: false,
             skipped: Vec::new(),
             seed: 0,
             max_states: MAX_STATES,

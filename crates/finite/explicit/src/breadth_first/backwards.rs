@@ -2,9 +2,9 @@
 //! backward.
 
 use super::exploration::{Exploration, Step, flow};
-use super::parallel;
 use super::visited::Visited;
 use crate::system::{State, TransitionSystem};
+use paramcheck_base::parallel;
 
 impl<S: State> Exploration<S> {
     /// The trace to the state in which a goal was first reached, through the greatest predecessor each time. Returns

@@ -1,13 +1,14 @@
 //! The search on one machine: level by level, in batches that threads share.
 
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::parallel;
 
 use super::exploration::{
     End, Exploration, GoalFound, Seen, WORDS_PER_CHECK, WORK_PER_CHECK, are_reached, evaluation_allowance,
     flow, is_undecided,
 };
+use super::partitioned;
 use super::visited::{Bucket, Forecast, Part, Visited};
-use super::{parallel, partitioned};
 use crate::result::Limits;
 use crate::system::{State, StateGoal, TransitionSystem};
 

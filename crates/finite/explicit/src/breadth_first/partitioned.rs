@@ -10,12 +10,12 @@
 //! the level that does not fit is only scanned for goals ([`beyond`]).
 
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::parallel;
 
 use super::backwards::predecessor;
 use super::exploration::{
     End, Exploration, GoalFound, Share, Step, are_reached, evaluation_allowance, is_undecided,
 };
-use super::parallel;
 use super::visited::Visited;
 use crate::cluster::{Checkpoints, Job, Stamp};
 use crate::result::Limits;

@@ -13,6 +13,7 @@
 //! number of threads. A small search has one shard. A large search reserves room for the extrapolated number
 //! of states, because growing step by step took a seventh of its time.
 
+use paramcheck_base::parallel;
 use std::ops::Range;
 
 use crate::breadth_first::table::{Hash, MAX_ENTRIES, Table, bytes_of, lines_between, lines_for};
@@ -441,7 +442,7 @@ impl<S: State> Visited<S> {
             }
         }
 
-        super::parallel::each(threads, &mut jobs, |job| {
+        parallel::each(threads, &mut jobs, |job| {
             let before = job.shard.states.len();
             for list in &mut job.lists {
                 if job.is_full {

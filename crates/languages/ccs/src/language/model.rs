@@ -162,7 +162,16 @@ impl ProcessModel {
         };
         let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
         let vacuity = super::vacuity::of(&self.system, &requirement);
-        self.properties.push(Property { name, kind, formula, span, group, inclusion, vacuity });
+        self.properties.push(Property {
+            name,
+            kind,
+            formula,
+            is_lemma: false,
+            span,
+            group,
+            inclusion,
+            vacuity,
+        });
         self.requirements.push(requirement)
     }
 

@@ -33,7 +33,7 @@ pub(crate) struct Diagnoses<'a> {
 /// The content of the last interim result of a property.
 #[derive(Default)]
 struct Shown {
-    failing: Vec<FailingSteps>,
+    failing: FailingSteps,
     finding: Option<Finding>,
     stage: usize,
 }
@@ -54,7 +54,7 @@ pub(crate) struct News<'a, 's, 't> {
     pub(crate) subject: &'a Task<'t>,
     /// The gap in the proof by counter equations, if the obstacle is on the reduced model.
     pub(crate) counters: Option<ExaminedCounters<'a>>,
-    pub(crate) failing_steps: Vec<FailingSteps>,
+    pub(crate) failing_steps: FailingSteps,
     pub(crate) obstacle: Option<Examined<'a, 's>>,
 }
 
@@ -91,7 +91,8 @@ impl<'c> Diagnoses<'c> {
         let mut failing = known.failing_steps(task.id, self.selected);
         if is_premise && selected().any(Task::is_open) {
             // An open property lists them.
-            failing.retain(|failing| failing.id == task.id);
+            failing.rows.retain(|row| row.id == task.id);
+            failing.table.clear();
         }
 
         let shown = self.shown.entry(task.id).or_default();
@@ -120,7 +121,7 @@ impl<'c> Diagnoses<'c> {
     /// withdrawn: the verdict may have to wait for `fault`.
     pub(crate) fn withdraw(&mut self, id: PropertyId) -> bool {
         let Some(shown) = self.shown.remove(&id) else { return false };
-        self.selected.contains(&id) && (shown.finding.is_some() || !shown.failing.is_empty())
+        self.selected.contains(&id) && (shown.finding.is_some() || shown.failing != FailingSteps::default())
     }
 }
 

@@ -5,6 +5,7 @@
 //! counterexample.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
@@ -12,7 +13,7 @@ use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_smt::{self as smt};
 use paramcheck_rewriting_strategy::facts::Facts;
 use paramcheck_rewriting_strategy::task::ClauseGap;
-use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
+use paramcheck_rewriting_strategy::task::{Decision, Obstacle, SmtGap, Task};
 use paramcheck_rewriting_strategy::views::counters::needs_reduction;
 use paramcheck_rewriting_strategy::views::{Problem, TheoryView, smt_properties};
 
@@ -30,6 +31,8 @@ pub(crate) enum Examined<'a, 's> {
         causes: Vec<Examined<'a, 's>>,
     },
     Smt(ExaminedSmt<'a>),
+    /// The names of the liveness lemmas that still have no proof.
+    OpenLemmas(Vec<String>),
     Clauses {
         theory: &'a TheoryView<'s>,
         gap: &'a ClauseGap,
@@ -76,7 +79,7 @@ impl Examined<'_, '_> {
             Examined::Ranking { gap, .. } => {
                 gap.states.iter().any(|it| it.state.is_counterexample_to_induction())
             }
-            Examined::Other(..) => false,
+            Examined::OpenLemmas(_) | Examined::Other(..) => false,
         }
     }
 }
@@ -103,6 +106,13 @@ pub(super) fn examine<'a, 's>(
         }
 
         Obstacle::Smt(gap) => Examined::Smt(of_z3(model, gap, known.outdated_solver(), budget)),
+
+        // A lemma may have been proved since the last turn of the property.
+        Obstacle::OpenLemma(lemmas) => {
+            let open =
+                lemmas.iter().filter(|id| !known.tasks().any(|task| task.id == **id && task.is_proved()));
+            Examined::OpenLemmas(open.map(|id| problem.subject.properties[id.index()].name.clone()).collect())
+        }
 
         Obstacle::Clauses(gap) => {
             let Some(theory) = problem.translated() else { unreachable!("the clause engine has run") };
@@ -208,6 +218,17 @@ pub(super) fn telling<'t>(
         Some(SmtGap::Open(..)) => others,
         Some(SmtGap::NotInstalled | SmtGap::NoHost | SmtGap::Failed(_)) => [others, of_z3].concat(),
     }
+}
+
+/// Whether an obstacle is a counterexample to induction for an invariant that has since been violated. No lemma can
+/// exclude its state.
+pub(super) fn is_about_violated(problem: &Problem<'_>, known: &Facts<'_>, obstacle: &Obstacle) -> bool {
+    let (Obstacle::Clauses(gap), Some(theory)) = (obstacle, problem.translated()) else { return false };
+    let Some(Diagnosis::NotInductive(found)) = gap.diagnosis() else { return false };
+    let name = theory.select(&gap.wanted).claims[found.property].name;
+    known
+        .tasks()
+        .any(|task| task.property.name == name && matches!(task.decision, Some(Ok(Decision::Violated(_)))))
 }
 
 fn excludes_small_deadlocks(obstacle: &&Obstacle) -> bool {

@@ -4,17 +4,15 @@
 //! does not preserve the invariants, and the next instance worth checking has four nodes. If a runtime error is
 //! reachable, or there is no initial state, nothing else is examined, since no lemma would help.
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{PropertyId, Reason, Unknown};
-use paramcheck_rewriting_lemmas::inference::Cap;
 use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_strategy::facts::{Facts, FailingSteps};
-use paramcheck_rewriting_strategy::task::{Obstacle, SmtGap, Task};
+use paramcheck_rewriting_strategy::task::{Obstacle, Task};
 use paramcheck_rewriting_strategy::views::Problem;
 use paramcheck_rewriting_translation::theory::Approximations;
 use paramcheck_rewriting_unfolding::enumerate::nearest_sizes;
@@ -32,6 +30,8 @@ pub(crate) struct Undecided<'a, 's> {
     pub(crate) why: Unknown,
     /// Whether a limit of the user has ended the run.
     pub(crate) is_stopped: bool,
+    /// Whether the user has asked only for the table of the invariants as they are written.
+    pub(crate) is_only_induction: bool,
     /// An instance with a reachable runtime error, unless the property is `fault`.
     pub(crate) faulty: Option<RewritingTree>,
     /// Whether the search for an initial state has failed.
@@ -57,9 +57,7 @@ pub(crate) struct Diagnosis<'a, 's> {
     /// The arithmetic that the built-in provers do not compute, if only Z3 has an obstacle to show.
     pub(crate) approximations: Option<&'a Approximations>,
     pub(crate) obstacles: Vec<Examined<'a, 's>>,
-    /// The limits that the inference of lemmas has reached, if Z3 has an open obligation.
-    pub(crate) inference_caps: BTreeSet<Cap>,
-    pub(crate) failing_steps: Vec<FailingSteps>,
+    pub(crate) failing_steps: FailingSteps,
     pub(crate) next: Option<NextInstances>,
     pub(crate) other_numbers: Option<OtherNumbers<'a>>,
 }
@@ -84,6 +82,7 @@ pub(crate) fn examine<'a, 's>(
     let mut undecided = Undecided {
         why: task.why(budget),
         is_stopped: budget.check().is_err(),
+        is_only_induction: problem.tuning.is_only_induction,
         faulty: if model.is_fault(task.property) { None } else { known.seen().faulty.clone() },
         lacks_start: known.lacks_start(),
         covered: *problem.sizes().start()..=task.explored.up_to_size,
@@ -105,7 +104,8 @@ fn diagnose<'a, 's>(
 ) -> Diagnosis<'a, 's> {
     let largest_cleared = problem.largest_cleared(task, budget);
 
-    let telling = obstacles::telling(model, problem, task);
+    let mut telling = obstacles::telling(model, problem, task);
+    telling.retain(|obstacle| !obstacles::is_about_violated(problem, known, obstacle));
     let approximations = match (&telling[..], problem.translated()) {
         ([Obstacle::Smt(_)], Some(theory)) => Some(&theory.translation.approximated),
         _ => None,
@@ -114,26 +114,18 @@ fn diagnose<'a, 's>(
         .into_iter()
         .map(|obstacle| obstacles::examine(model, problem, known, task, obstacle, budget))
         .collect_vec();
-    let has_open_obligation = matches!(task.smt_gap(), Some(SmtGap::Open(..)));
-    let inference_caps = if has_open_obligation { known.inference_caps() } else { BTreeSet::new() };
 
     // The steps of other invariants are of interest only if a missing lemma or a hard step is the obstacle.
     let mut failing_steps = known.failing_steps(task.id, selected);
     if !obstacles.iter().any(Examined::has_counterexample_to_induction) {
-        failing_steps.retain(|failing| failing.id == task.id || !failing.undecided.is_empty());
+        for rows in [&mut failing_steps.rows, &mut failing_steps.table] {
+            rows.retain(|row| selected.contains(&row.id) || row.id == task.id || row.has_undecided_cell());
+        }
     }
 
     let next = next_instances(model, problem, known, task, budget);
     let other_numbers = other_numbers::find(model, problem.tuning, task, budget);
-    Diagnosis {
-        largest_cleared,
-        approximations,
-        obstacles,
-        inference_caps,
-        failing_steps,
-        next,
-        other_numbers,
-    }
+    Diagnosis { largest_cleared, approximations, obstacles, failing_steps, next, other_numbers }
 }
 
 fn next_instances(

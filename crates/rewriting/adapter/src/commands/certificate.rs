@@ -71,6 +71,7 @@ pub(crate) fn certify(
     let result = model.result(&model.properties[claim.property], &model.goals[claim.property], method.into());
     let support = Support {
         start: Some(claim.start),
+        stop: None,
         may_exclude_instances: claim.may_exclude_instances,
         searched: SizeRecord::default(),
         has_all_starts: true,

@@ -13,13 +13,13 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
     match item {
         [] => {
             cursor.keywords(&["component", "link", "error", "critical", "system", "live", "fair", "unfair"]);
-            cursor.keywords(&["const", "type", "var", "def", "action", "init", "invariant"]);
+            cursor.keywords(&["const", "type", "var", "def", "action", "init", "invariant", "lemma"]);
             cursor.keywords(&["param", "assume", "final when"]);
             cursor.symbols(&[PREDICATE]);
         }
         ["component", name, "{", body @ ..] => component(cursor, environment, name, body),
         ["component", ..] => {}
-        ["error" | "invariant", _, "=", _, .., "by"] => cursor.symbols(&[DEFINITION]),
+        ["error" | "invariant" | "lemma", _, "=", _, .., "by"] => cursor.symbols(&[DEFINITION]),
         ["live", _, "=", _, rest @ ..] if rest.contains(&"by") => cursor.symbols(&[DEFINITION, LIVENESS]),
         ["error", ..] => condition(cursor, environment, item),
         ["final"] => cursor.keywords(&["when"]),
@@ -29,7 +29,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
         // The other keywords are not reserved, so they may name a predicate.
         [_, "(", ..] => rule(cursor, environment, item),
         ["type", _] => cursor.keywords(&["ordered"]),
-        ["invariant" | "def", ..] => condition(cursor, environment, item),
+        ["invariant" | "lemma" | "def", ..] => condition(cursor, environment, item),
         ["const" | "type" | "var" | "action" | "assume", ..] => data::suggest(cursor, environment, "", item),
         ["live", _, "=", formula @ ..] => liveness(cursor, formula),
         ["fair" | "unfair", ..] => fairness(cursor, item),
@@ -63,7 +63,7 @@ fn unfinished<'a>(cursor: &Cursor<'_>, before: &'a [&'a str]) -> &'a [&'a str] {
             "component" | "link" | "error" | "critical" | "system" if !cursor.is_name(token) => {
                 (start, depth) = (position, 0);
             }
-            "action" | "def" | "invariant" if matches!(before[position + 1..], [name, "(" | "=", ..] if cursor.is_name(name)) =>
+            "action" | "def" | "invariant" | "lemma" if matches!(before[position + 1..], [name, "(" | "=", ..] if cursor.is_name(name)) =>
             {
                 (start, depth) = (position, 0);
             }

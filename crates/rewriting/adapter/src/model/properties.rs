@@ -12,6 +12,7 @@ use paramcheck_rewriting_rules::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_search::safety::Violation;
 use paramcheck_rewriting_syntax::ast;
+use paramcheck_rewriting_syntax::ast::data::SafetyKind;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::source::{SourceFile, Span};
@@ -43,6 +44,9 @@ impl RewritingModel {
             self.with_free_witness.extend(definition.has_free_witness.then(|| definition.name.clone()));
             self.ideal_errors.extend(definition.ideal.clone().map(|error| (definition.name.clone(), error)));
             let (mut property, goal) = split(definition);
+            property.is_lemma = syntax.items.iter().any(|item| {
+                matches!(item, ast::Item::Safety(it) if it.kind == SafetyKind::Lemma && it.name.text == property.name)
+            });
             if matches!(goal, Goal::Safety(Violation::Fault)) {
                 property.inclusion = fault;
             } else if property.name == DEADLOCK {

@@ -6,12 +6,10 @@
 pub(super) mod liveness;
 
 use itertools::Itertools;
-use paramcheck_base::index::Idx;
 use paramcheck_driver::text::detail_row;
 use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
 use paramcheck_rewriting_logic::theory::Meaning;
-use paramcheck_rewriting_strategy::facts::FailingSteps;
 use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::Translation;
@@ -98,43 +96,6 @@ impl Row {
         }
         json!({ "component": self.owner, "variables": cells })
     }
-}
-
-/// Lists the steps that fail, and those that are undecided, with one line of each for each property.
-pub(crate) fn failing_steps(model: &RewritingModel, failing: &[FailingSteps]) -> Option<Detail> {
-    let quoted = |steps: &[String]| steps.iter().map(|step| format!("`{step}`")).collect_vec();
-    let heading = if failing.iter().any(|it| !it.steps.is_empty()) {
-        "the invariants are not inductive as they are written"
-    } else {
-        "none is known, but the invariants are not proved to be inductive as they are written"
-    };
-
-    let mut lines = vec![heading.to_owned()];
-    let mut values = Vec::new();
-    for FailingSteps { id, steps, undecided } in failing {
-        let property = &model.subject().properties[id.index()];
-        if model.is_fault(property) && !steps.is_empty() {
-            lines.push(format!("they allow a runtime error in {}", words::listed(&quoted(steps))));
-        } else if !steps.is_empty() {
-            lines.push(format!(
-                "`{}` is not preserved by {}",
-                property.name,
-                words::alternatives(&quoted(steps))
-            ));
-        }
-
-        let mut value = json!({ "property": property.name, "steps": steps });
-        if !undecided.is_empty() {
-            lines.push(format!(
-                "`{}` is not proved for {}",
-                property.name,
-                words::alternatives(&quoted(undecided))
-            ));
-            value["undecided"] = json!(undecided);
-        }
-        values.push(value);
-    }
-    (!failing.is_empty()).then(|| Detail::new("failing-steps", lines.join("\n")).with_value(values))
 }
 
 /// Describes a counterexample to induction for `property`.
@@ -311,13 +272,15 @@ pub(crate) fn advice(diagnosis: &Diagnosis) -> &'static str {
              or add an invariant that says which component can (docs/guides/deadlocks.md)"
         }
         Diagnosis::GaveUp(Impasse { moment: Moment::Start, .. }) => {
-            "add an `init` condition that says directly why the invariant holds at the start"
+            "check that the invariant holds at the start; if so, say why in an `init` condition that excludes no initial state"
         }
         Diagnosis::GaveUp(Impasse { state, .. }) if state.is_empty() => {
-            "split the property into smaller invariants, or add one that states an intermediate fact"
+            "no counterexample is known, so the obligation may only be hard: state an intermediate fact as an invariant, \
+             or allow more work with `--time-limit`"
         }
         Diagnosis::GaveUp(_) => {
-            "add an invariant that rules out these values directly, even if the others imply it"
+            "no counterexample is known, so the obligation may only be hard: state an intermediate fact that rules out \
+             these values, even if the invariants imply it"
         }
     }
 }

@@ -6,7 +6,7 @@
 use paramcheck_interface::{CheckResult, Detail, Reason, Unknown};
 use paramcheck_rewriting_strategy::task::Task;
 
-use super::{counters, induction, obstacles};
+use super::{counters, obstacles, table};
 use crate::analysis::interim::News;
 use crate::evidence::Evidence;
 use crate::model::RewritingModel;
@@ -22,7 +22,7 @@ pub(crate) fn result(model: &RewritingModel, task: &Task<'_>, news: &News<'_, '_
     if let Some(gap) = &news.counters {
         counters::add_gap(gap, &mut result);
     }
-    result.details.extend(induction::failing_steps(model, &news.failing_steps));
+    result.details.extend(table::detail(model, &news.failing_steps));
     if let Some(obstacle) = &news.obstacle {
         obstacles::add(model, task, obstacle, &mut result, &mut Evidence::default());
     }

@@ -52,6 +52,12 @@ pub(super) fn add(
                 result.advice = vec![idle_advice(&model.protocol, *ty)];
             }
         }
+        Examined::OpenLemmas(names) if names.is_empty() => {}
+        Examined::OpenLemmas(names) => {
+            let [verb, pronoun] = if names.len() == 1 { ["was", "it"] } else { ["were", "they"] };
+            let text = format!("{} {verb} not proved, so {pronoun} could not be used", smt::quoted(names));
+            result.details.push(Detail::new("lemma", text));
+        }
         Examined::Other(obstacle, circumstances) => {
             add_other(model, task, obstacle, *circumstances, result, evidence)
         }
@@ -71,7 +77,11 @@ fn add_other(
         |text: String| Detail { is_verbose: circumstances.allows_clauses, ..Detail::new("expansion", text) };
 
     match obstacle {
-        Obstacle::Counters(_) | Obstacle::Smt(_) | Obstacle::Clauses(..) | Obstacle::Ranking(..) => {
+        Obstacle::Counters(_)
+        | Obstacle::Smt(_)
+        | Obstacle::Clauses(..)
+        | Obstacle::Ranking(..)
+        | Obstacle::OpenLemma(_) => {
             unreachable!("the analysis examines these")
         }
         Obstacle::NoTheory(reason) => result.remarks.push(clauses::no_theory(model, reason)),
@@ -122,9 +132,6 @@ fn add_other(
         Obstacle::OpenCase(text) => {
             result.details.push(Detail::new("open case", format!("it was not proved that {text}")))
         }
-        Obstacle::OpenLemma(name) => result
-            .details
-            .push(Detail::new("lemma", format!("`{name}` was not proved, so it could not be used"))),
         Obstacle::NoMonitor(reason) => {
             result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
         }

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use paramcheck_base::index::Idx;
 use paramcheck_interface::{Advice, CheckResult, CheckedBy, Detail, Proof};
 use paramcheck_rewriting_clauses::induction::{Diagnosis, Impasse, Moment};
-use paramcheck_rewriting_lemmas::inference::Cap;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, VariableId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_smt::{self as smt, Gap};
@@ -94,6 +93,17 @@ pub(crate) fn add_gap(model: &RewritingModel, examined: &ExaminedSmt<'_>, result
             result.details.push(Detail::new("z3", format!("Z3 was not tried, because {reason}")))
         }
         SmtGap::Failed(problem) => result.remarks.push(format!("Z3 {problem}, so its results were not used")),
+        SmtGap::Open(name, gap) if !gap.is_tried => {
+            let obligation = match gap.moment {
+                smt::Moment::Start => format!("`{name}` holds initially"),
+                smt::Moment::State => format!("the invariants exclude `{name}`"),
+                smt::Moment::Step(action) => {
+                    format!("`{}` preserves `{name}`", model.protocol.actions[action].name)
+                }
+            };
+            let text = format!("the queries exceed the work limit, so it was not tried whether {obligation}");
+            result.details.push(Detail::new("z3", text));
+        }
         SmtGap::Open(name, gap) => {
             add_obligation(model, name, gap, examined, result);
             if gap.counterexample.is_none() {
@@ -108,16 +118,6 @@ fn upgrade(version: &str) -> Advice {
     let text =
         format!("Z3 {version} is old, and a current version may find the proof: `pip install z3-solver`");
     Advice { text, command: Vec::new() }
-}
-
-/// Returns the remark on the limits that the inference of lemmas has reached, if there are any.
-pub(crate) fn caps(reached: &BTreeSet<Cap>) -> Option<String> {
-    let mut limits = Vec::new();
-    for cap in reached {
-        limits.push(format!("{} {}", cap.maximum, cap.items));
-    }
-    (!limits.is_empty())
-        .then(|| format!("the inference of lemmas for Z3 was limited to {}", words::listed(&limits)))
 }
 
 /// Describes an open obligation of the property `name`.

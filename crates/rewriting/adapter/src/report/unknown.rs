@@ -21,7 +21,7 @@ use paramcheck_rewriting_strategy::task::Task;
 use paramcheck_text::counts::{grouped, plural};
 use serde_json::json;
 
-use super::{clauses, fairness, induction, obstacles, smt, warnings};
+use super::{clauses, fairness, obstacles, table, warnings};
 use crate::analysis::fairness::matters;
 use crate::analysis::other_numbers::OtherNumbers;
 use crate::analysis::undecided::{Diagnosis, NextInstances, Undecided};
@@ -137,6 +137,11 @@ pub(crate) fn result(
     undecided: &Undecided<'_, '_>,
     evidence: &mut Evidence,
 ) -> CheckResult {
+    if undecided.is_only_induction && matches!(task.goal, Goal::Temporal(_)) {
+        let text = "the engine induction checks only safety properties; leave out --engine";
+        return model.result(task.property, task.goal, Unknown::new(Reason::Unsupported, text).into());
+    }
+
     let mut why = undecided.why.clone();
     if let Some(faulty) = &undecided.faulty {
         let text =
@@ -171,6 +176,11 @@ pub(crate) fn result(
     }
     if let Some(diagnosis) = &undecided.diagnosis {
         add_diagnosis(model, task, seen, diagnosis, &mut result, evidence);
+        if undecided.is_only_induction && !diagnosis.failing_steps.table.is_empty() {
+            let text =
+                "the design may also have a bug; without --engine, paramcheck looks for a run that shows it";
+            result.advice.push(Advice { text: text.to_owned(), command: Vec::new() });
+        }
     }
     result
 }
@@ -200,11 +210,11 @@ fn add_diagnosis(
     result.remarks.extend(clocks::remark(model, task));
     result.remarks.extend(diagnosis.approximations.and_then(|found| clauses::approximations(model, found)));
 
-    result.details.extend(induction::failing_steps(model, &diagnosis.failing_steps));
+    result.details.extend(table::detail(model, &diagnosis.failing_steps));
     for obstacle in &diagnosis.obstacles {
         obstacles::add(model, task, obstacle, result, evidence);
     }
-    result.remarks.extend(smt::caps(&diagnosis.inference_caps));
+    table::hide_repeated_obligation(&diagnosis.failing_steps, model, result);
 
     if matters(task.goal) {
         result.details.extend(fairness::refuted_levels(system, &task.refuted_levels));

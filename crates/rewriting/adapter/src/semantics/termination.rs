@@ -7,6 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
+use paramcheck_rewriting_protocol::instance::reference;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::local_deadlock::{
     LocalDeadlock, Watched, assigned_except, assigned_variables,
@@ -33,9 +35,16 @@ pub(crate) fn is_declared(protocol: &Protocol) -> bool {
 /// Returns the components that are not in a final state. In a deadlock, these are stuck.
 pub(crate) fn not_final(instance: &Instance<'_>, state: &State) -> Vec<ComponentId> {
     let marking = instance.marking(state);
+    let interpreter = Interpreter::new(instance, &Budget::unlimited());
+    let has_finished = |id: ComponentId| {
+        let mut conditions = instance.protocol.finished_of(instance.type_of(id));
+        conditions.any(|condition| interpreter.holds_for(condition, &[reference(id)], state) == Ok(Ok(true)))
+    };
     marking
         .indices()
-        .filter(|&id| !instance.is_value_sort(id) && !is_final(instance, id, marking[id]))
+        .filter(|&id| {
+            !instance.is_value_sort(id) && !is_final(instance, id, marking[id]) && !has_finished(id)
+        })
         .collect()
 }
 

@@ -11,6 +11,7 @@ mod bounds;
 
 use std::time::Duration;
 
+use paramcheck_base::limits::Stop;
 use paramcheck_driver::text;
 use paramcheck_interface::{
     Advice, Assumption, Bug, CheckResult, CheckedBy, Detail, Extent, Failure, Property, PropertyId, Reason,
@@ -42,6 +43,8 @@ pub(crate) struct Provisional {
 pub(crate) struct Support {
     /// An initial state of an instance in the scope.
     pub(crate) start: Option<Start>,
+    /// The limit that has ended the run, if any. The search for an initial state may then not have failed.
+    pub(crate) stop: Option<Stop>,
     /// Whether an instance in the scope may have no initial state, although `assume` allows it.
     pub(crate) may_exclude_instances: bool,
     /// If so, the instances that the engine has seen.
@@ -81,6 +84,7 @@ impl Support {
             || coverage == Coverage::All && starts.vacuous.is_empty();
         Support {
             start: starts.start(protocol),
+            stop: None,
             may_exclude_instances: !all_start,
             searched: if all_start { SizeRecord::default() } else { starts.by_sizes.clone() },
             has_all_starts: has_computed_starts && !protocol.value_sorts.has_free_start,
@@ -189,7 +193,7 @@ fn with_premises(
 
     // Without an initial state, even `false` is an invariant.
     let Some(start) = support.start else {
-        return Ok(withdrawn(result, no_start()));
+        return Ok(withdrawn(result, support.stop.map_or_else(no_start, Unknown::from)));
     };
 
     // A run that never reaches its goal may leave every bound.

@@ -27,6 +27,7 @@ mod schedule;
 mod slices;
 mod stability;
 mod symmetry;
+mod table;
 mod temporal;
 
 use std::ops::RangeInclusive;

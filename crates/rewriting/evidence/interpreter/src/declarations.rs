@@ -69,6 +69,7 @@ pub(crate) struct ComponentType<'a> {
     pub(crate) states: Vec<&'a str>,
     pub(crate) initial: Vec<&'a StateSet>,
     pub(crate) finals: Vec<&'a StateSet>,
+    pub(crate) final_when: Vec<&'a Expression>,
     pub(crate) variables: Vec<&'a Variables>,
     pub(crate) transitions: Vec<Transition<'a>>,
 }
@@ -212,6 +213,7 @@ impl<'a> Declarations<'a> {
                 ComponentItem::States(states) => ty.states.extend(states.iter().map(text)),
                 ComponentItem::Init(states) => ty.initial.push(states),
                 ComponentItem::Final(states) => ty.finals.push(states),
+                ComponentItem::FinalWhen(constraint) => ty.final_when.push(&constraint.condition),
                 ComponentItem::Variables(variables) => {
                     self.add_variable_symbols(variables);
                     ty.variables.push(variables);

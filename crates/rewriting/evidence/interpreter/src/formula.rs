@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_rules::quantified_interaction::Side;
-use paramcheck_rewriting_syntax::ast::data::SafetyKind;
 use paramcheck_rewriting_syntax::ast::structure::{Arrangement, Position, StructuralAtom};
 use paramcheck_rewriting_syntax::ast::{
     ComponentFormula, Order, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
@@ -21,8 +20,7 @@ impl<'a> Scope<'a, '_> {
     /// Whether the state violates the safety property `name`. A runtime error in the property does.
     pub(crate) fn violates(&mut self, name: &'a str) -> Outcome<bool> {
         let declared = self.interpreter.declarations.conditions.get(name);
-        let is_invariant =
-            matches!(declared, Some(Condition::Safety(safety)) if safety.kind == SafetyKind::Invariant);
+        let is_invariant = matches!(declared, Some(Condition::Safety(safety)) if safety.kind.is_invariant());
         Ok(unless_fault(self.condition_named(name))? != Some(is_invariant))
     }
 

@@ -99,18 +99,28 @@ impl<'a> SyntaxInterpreter<'a> {
     }
 
     pub(crate) fn is_deadlock(&self, state: &[Value<'a>]) -> Outcome<bool> {
-        let are_all_final = self.architecture.all().all(|component| {
+        let is_in_final_state = |component: usize| {
             let finals = &self.architecture.components[component].ty.finals;
             self.state_of(component, state)
                 .is_some_and(|current| finals.iter().any(|set| set.contains(current)))
-        });
-        let has_ended = are_all_final && !self.architecture.components.is_empty();
+        };
+        let has_ended =
+            self.architecture.all().all(is_in_final_state) && !self.architecture.components.is_empty();
         if has_ended || self.has_step(state, |_| true)? {
             return Ok(false);
         }
 
         let mut scope = Scope::new(self, state, None);
-        Ok(!any(&self.declarations.final_when, |condition| scope.holds(condition))?)
+        if any(&self.declarations.final_when, |condition| scope.holds(condition))? {
+            return Ok(false);
+        }
+
+        let is_unfinished = |component: usize| {
+            let mut scope = Scope::new(self, state, Some(component));
+            let conditions = &self.architecture.components[component].ty.final_when;
+            Ok(!is_in_final_state(component) && !any(conditions, |condition| scope.holds(condition))?)
+        };
+        Ok(self.architecture.components.is_empty() || any(self.architecture.all(), is_unfinished)?)
     }
 }
 

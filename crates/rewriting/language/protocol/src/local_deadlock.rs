@@ -302,10 +302,14 @@ impl Watched {
         if is_resource {
             reasons.push(watched.is_as_initially.clone());
         }
+        let mut conditions = protocol.finished_of(ty).cloned().collect_vec();
         if let Some(mut termination) = protocol.termination.clone() {
             termination.shift_names(1);
-            let Ok(is_defined) = protocol.is_defined(&termination, &mut Ok::<_, Infallible>);
-            reasons.push(all([is_defined, termination]));
+            conditions.push(termination);
+        }
+        for condition in conditions {
+            let Ok(is_defined) = protocol.is_defined(&condition, &mut Ok::<_, Infallible>);
+            reasons.push(all([is_defined, condition]));
         }
 
         watched.may_stop = any(reasons);

@@ -15,6 +15,7 @@ pub(crate) mod declarations;
 mod encoding;
 pub mod slice;
 pub mod steps;
+mod termination;
 mod type_lemmas;
 pub(crate) mod values;
 

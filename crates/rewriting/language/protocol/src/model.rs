@@ -86,8 +86,11 @@ pub struct Protocol {
     pub port_transitions: IndexVec<PortTransitionId, PortTransition>,
     /// The assumptions, and then the `init` conditions.
     pub initial: Vec<Expr>,
-    /// The disjunction of the `final when` conditions, if there are any.
+    /// The condition under which a run may end, if the model has any `final when`.
     pub termination: Option<Expr>,
+    /// The `final when` conditions inside components. The only name of each is `self`, with the id 0. They are also a
+    /// part of `termination`.
+    pub finished: Vec<Condition>,
     /// The numbers that ordered types stand for. Only an importer sets them.
     pub numbers: crate::numbers::Numbers,
     /// The unbounded types of numbers, and the opaque types that are indices.
@@ -429,6 +432,11 @@ impl Protocol {
         for side in self.responses.iter().flat_map(|response| response.from.iter().chain([&response.to])) {
             side.visit(each);
         }
+    }
+
+    /// Lists the conditions under which a component of a type has [finished](Protocol::finished).
+    pub fn finished_of(&self, ty: TypeId) -> impl Iterator<Item = &Expr> {
+        self.finished.iter().filter(move |it| it.names[0].ty.component() == Some(ty)).map(|it| &it.body)
     }
 
     /// Returns the error condition `deadlock`, which excludes the states that satisfy `final when`, and those in

@@ -325,7 +325,7 @@ impl Definition {
 
 impl From<Safety> for Definition {
     fn from(Safety { name, kind, text, error, ideal, has_free_witness, span }: Safety) -> Self {
-        let kind = if kind == SafetyKind::Invariant { Kind::Invariant } else { Kind::Error };
+        let kind = if kind.is_invariant() { Kind::Invariant } else { Kind::Error };
         Definition {
             name,
             kind,
@@ -374,8 +374,11 @@ fn defined(lowered: Result<(impl Into<Definition>, Vec<Diagnostic>), Diagnostic>
 
 /// Returns the keyword at the start of a declaration, if it has one.
 pub fn keyword(text: &str) -> Option<Kind> {
-    match lex(Rewriting, text).tokens[0].text(text) {
+    let tokens = lex(Rewriting, text).tokens;
+    match tokens[0].text(text) {
         _ if starts_with_name(text) => None,
+        // A condition may begin with a variable of that name.
+        "lemma" if tokens.get(2).is_some_and(|token| token.text(text) == "=") => Some(Kind::Invariant),
         "error" => Some(Kind::Error),
         "invariant" => Some(Kind::Invariant),
         "live" => Some(Kind::Liveness),

@@ -126,6 +126,8 @@ pub enum ComponentItem {
     Init(StateSet),
     /// `final done;` or `final *;`
     Final(StateSet),
+    /// `final when phase == done;`
+    FinalWhen(data::Constraint),
     /// `busy -out-> idle;`, or `a -> b;` without a port.
     Transition(Transition),
     /// `guard free: idle, done;`

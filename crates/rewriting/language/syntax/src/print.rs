@@ -17,6 +17,7 @@ use paramcheck_text::document::{Doc, INDENT, Layout, Source};
 use paramcheck_text::line::keep_endings;
 use paramcheck_text::source::Span;
 
+use crate::ast::data::Constraint;
 use crate::ast::data::{Expression, Variables};
 use crate::ast::live::{LivenessDefinition, ResponseDefinition};
 use crate::ast::{Component, ComponentFormula, ComponentItem, Guard, Item, Model, Transition};
@@ -164,6 +165,9 @@ fn component_item(item: &ComponentItem, source: Source<'_>) -> Doc {
         ComponentItem::States(names) => listed(Construct::filled("states", pieces::name_pieces(names))),
         ComponentItem::Init(set) => listed(Construct::filled("init", pieces::set_pieces(set))),
         ComponentItem::Final(set) => listed(Construct::filled("final", pieces::set_pieces(set))),
+        ComponentItem::FinalWhen(Constraint { condition, span }) => {
+            (span.start, printer(span).constraint("final when ", condition))
+        }
         ComponentItem::Variables(inner @ Variables { span, .. }) => {
             (span.start, printer(span).variables(inner))
         }

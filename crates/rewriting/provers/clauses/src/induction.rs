@@ -44,8 +44,8 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_logic::threshold::Time;
 use rustc_hash::{FxHashMap, FxHashSet};
 pub(crate) use topology::topology_relations;
-pub use written::Survey;
-pub(crate) use written::Written;
+pub(crate) use written::{Pass, Written};
+pub use written::{Row, Status};
 
 use crate::cover::ClauseId;
 use crate::cube::{Cube, Pattern};
@@ -138,12 +138,14 @@ struct Claims {
     arithmetic: Arithmetic,
     /// The obligations that all attempts of the current pass as written have left undecided.
     hard: Vec<Task>,
+    /// The lemmas whose derivation from an unsatisfiable core has been tried.
+    underivable: Vec<usize>,
     /// The failed inductions along links, by obligation with its premises.
     link_failures: FxHashMap<Formula, links::Failures>,
 }
 
 /// An obligation without a refutation.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Task {
     claim: usize,
     position: usize,
@@ -248,6 +250,7 @@ impl Claims {
             background_axioms: background_axioms(search),
             arithmetic: Arithmetic::default(),
             hard: Vec::new(),
+            underivable: Vec::new(),
             link_failures: FxHashMap::default(),
         };
         claims.import_clauses(search);
@@ -280,20 +283,6 @@ impl Claims {
         }
 
         claims
-    }
-
-    /// Returns the same claims and refutations, without the caches.
-    fn copy(&self) -> Claims {
-        Claims {
-            all: self.all.clone(),
-            clauses: self.clauses.clone(),
-            start: self.start.clone(),
-            axiom: self.axiom.clone(),
-            background_axioms: self.background_axioms.clone(),
-            arithmetic: Arithmetic::default(),
-            hard: Vec::new(),
-            link_failures: FxHashMap::default(),
-        }
     }
 
     fn import_clauses(&mut self, search: &Search<'_>) {

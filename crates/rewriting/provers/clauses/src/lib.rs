@@ -46,7 +46,7 @@ use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::NotBuilt;
 use paramcheck_rewriting_protocol::model::ActionId;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-pub use strategy::{Prover, Thoroughness};
+pub use strategy::Prover;
 
 /// A safety property.
 #[derive(Clone, Debug)]
@@ -161,8 +161,8 @@ pub struct Outcomes {
     pub outcomes: Vec<Outcome>,
     /// For each property, the result of [`Prover::preview`], until there is a final diagnosis.
     pub previews: Vec<Option<induction::Diagnosis>>,
-    /// The result of the latest [survey](Prover::survey).
-    pub survey: induction::Survey,
+    /// The table of the obligations of the open invariants as they are written, if [it is shown](Options::shows_table).
+    pub table: Vec<induction::Row>,
     /// The actions that were enabled in some sample.
     pub enabled: Vec<ActionId>,
     /// The size of the largest instance that was sampled.
@@ -198,6 +198,12 @@ pub struct Options {
     pub inference_factor: u64,
     /// The components that count as not stuck when a case split for a deadlock is chosen.
     pub movers: Movers,
+    /// Whether the user sees the table of obligations. A turn then also ends whenever that [has news](Prover::has_news).
+    pub shows_table: bool,
+    /// Whether the long attempts at [`Depth::Written`] are made although a cell fails.
+    pub uses_all_time: bool,
+    /// The maximum number of threads at [`Depth::Written`]. No result depends on it.
+    pub threads: usize,
 }
 
 /// The parameters of an enabled step that count as not stuck.
@@ -218,6 +224,9 @@ impl Default for Options {
             max_work: None,
             inference_factor: 1,
             movers: Movers::Assigned,
+            shows_table: false,
+            uses_all_time: false,
+            threads: 1,
         }
     }
 }

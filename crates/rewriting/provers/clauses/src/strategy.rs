@@ -1,9 +1,10 @@
 //! Divides the work between the methods. All limits count work, never time.
 //!
-//! The invariants are first tried as they are written. Then the backward search ([`backward`]) and inference
+//! The invariants are first tried as they are written ([`Written`]). Then the backward search ([`backward`]) and inference
 //! ([`Inferrer`]) alternate, in slices of growing length. Each goes on where it has paused, and inference may assume the
 //! clauses that the backward search has proved. They get equal work, except while the former
-//! [is promising](Backward::is_promising).
+//! [is promising](Backward::is_promising). Later, the second pass at the invariants comes first, as long as its failures
+//! have taken no more work than those two.
 
 mod backward;
 mod relations;
@@ -19,15 +20,13 @@ use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
 
 use crate::effort::Effort;
-use crate::induction::{Diagnosis, Impasse, Inferrer, Survey, Written};
+use crate::induction::{Diagnosis, Impasse, Inferrer, Pass, Written};
 use crate::journal::{AS_WRITTEN, INFERENCE, Journal, SAMPLING};
 use crate::samples::Samples;
 use crate::search::{Ending, Run, Search};
 use crate::tuning::alternation::{ADVANTAGE, GROWTH, HEAD_START, MIN_SLICE, SAMPLING_WORK, SECOND_PASS};
-use crate::tuning::as_written::LEAST_SURVEYED;
-use crate::tuning::brief_searches::{
-    BRIEF_SURVEY_WORK, BROAD_WORK, HISTORY_WORK, PREVIEW_CHECKS, PREVIEW_ENCODING_WORK, SURVEY_WORK,
-};
+use crate::tuning::as_written::{FILLING_RATIO, FILLING_WORK};
+use crate::tuning::brief_searches::{BROAD_WORK, HISTORY_WORK, PREVIEW_CHECKS, PREVIEW_ENCODING_WORK};
 use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property};
 
 /// One of the two methods that alternate.
@@ -37,40 +36,22 @@ enum Method {
     Inference,
 }
 
-/// The extent of a [survey](Prover::survey).
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Thoroughness {
-    /// It takes little longer than a typical proof.
-    Brief,
-    /// It covers some dozens of invariants and steps.
-    Full,
-}
-
-/// The result of the work before the first pass.
-#[derive(Clone, Copy)]
-struct Prepared {
-    has_samples: bool,
-    /// Whether a survey has left an obligation open.
-    has_open_obligation: bool,
-}
-
 /// A search for proofs of some properties for all instances. Each property serves as a lemma for the others.
 pub struct Prover<'a> {
     search: Search<'a>,
-    depth: Depth,
-    /// See [`Options::inference_factor`].
-    inference_factor: u64,
+    options: Options,
     /// The result of each property so far. A failure is the first one, which is the most informative.
     endings: Vec<Option<Ending>>,
     diagnoses: Vec<Option<Diagnosis>>,
     previews: Vec<Option<Diagnosis>>,
-    survey: Survey,
     journal: Journal,
-    prepared: Option<Prepared>,
     has_begun: bool,
     /// The state of the proofs as written, once they have begun.
     written: Option<Written>,
-    needs_second_pass: bool,
+    /// Whether the last turn has ended early, so that the user can see the table.
+    has_news: bool,
+    /// The work for filling the table, which no turn pays for.
+    filling_work: u64,
     backward: Backward,
     /// The state of inference, once it has begun.
     inferrer: Option<Inferrer<'a>>,
@@ -106,14 +87,12 @@ impl<'a> Prover<'a> {
                 Effort::up_to(options.max_work),
                 &options,
             ),
-            depth: options.depth,
-            inference_factor: options.inference_factor,
-            journal: Journal::new(options.skipped),
-            survey: Survey::default(),
-            prepared: None,
+            journal: Journal::new(options.skipped.clone()),
+            options,
             has_begun: false,
             written: None,
-            needs_second_pass: false,
+            has_news: false,
+            filling_work: 0,
             backward: Backward::default(),
             inferrer: None,
             current: Method::Backward,
@@ -134,8 +113,8 @@ impl<'a> Prover<'a> {
 
     /// Returns the obligation that has prevented the proof of the property at `position` from the invariants as
     /// they are written.
-    pub fn impasse(&self, position: usize) -> Option<&Impasse> {
-        self.written.as_ref()?.impasse(position)
+    pub fn impasse(&self, position: usize) -> Option<Impasse> {
+        self.written.as_ref()?.impasse(&self.search, position)
     }
 
     /// Makes the property at `position` wanted, before the first turn.
@@ -155,25 +134,28 @@ impl<'a> Prover<'a> {
 
     /// Whether more work would change nothing: all wanted properties are decided, or all attempts have ended.
     pub fn is_exhausted(&self) -> bool {
-        let can_go_on = !self.has_begun || self.needs_second_pass || self.can_search();
+        let can_go_on = !self.has_begun || self.pass() != Pass::Finished || self.can_search();
         !can_go_on || self.search.effort.is_at_ceiling() || self.search.wanted(&self.endings).is_empty()
     }
 
-    /// Goes on until the prover [is exhausted](Self::is_exhausted). At [`Depth::Full`], that may never happen.
+    /// Whether the last turn has ended before a higher level of attempts, so that the user can see the table so far.
+    pub fn has_news(&self) -> bool {
+        self.has_news
+    }
+
+    /// Goes on until the prover [is exhausted](Self::is_exhausted), or [has news](Self::has_news). At [`Depth::Full`], that
+    /// may never happen.
     ///
     /// # Errors
-    /// The budget has ended the turn. Its work limit may be exceeded by the work on one obligation, or by the attempt
+    /// The budget has ended the turn. Its work limit may be exceeded by the work on one obligation, or by the attempts
     /// at the invariants as written. The next turn pays for that.
     pub fn advance(&mut self, budget: &Budget) -> Result<(), Stop> {
         self.search.effort.begin_turn(budget);
-
-        // The first pass is never interrupted, even if the caller has looked at its beginning.
-        if self.prepared.is_some() && !self.has_begun {
-            self.begin()?;
-        }
+        self.has_news = false;
 
         loop {
-            let paid = self.search.effort.pay();
+            let is_due = self.is_table_due();
+            let paid = if is_due { self.search.effort.budget.check() } else { self.search.effort.pay() };
             if self.is_exhausted() {
                 return Ok(());
             }
@@ -181,8 +163,12 @@ impl<'a> Prover<'a> {
 
             if !self.has_begun {
                 self.begin()?;
-            } else if self.is_second_pass_due() {
-                self.second_pass()?;
+            } else if is_due || !self.can_search() {
+                self.has_news = self.written.as_mut().is_some_and(|written| written.take_news(&self.search));
+                if self.has_news {
+                    return Ok(());
+                }
+                self.work_on_table()?;
             } else if self.search.effort.is_pause_due() || !self.can_run(self.current) {
                 self.plan_slice();
             } else {
@@ -191,70 +177,60 @@ impl<'a> Prover<'a> {
         }
     }
 
-    /// Opens the first instances, and tries each needed obligation of the invariants briefly, unless that has been done.
-    fn prepare(&mut self) -> Result<Prepared, Stop> {
-        if let Some(prepared) = self.prepared {
-            return Ok(prepared);
-        }
-        let Prover { search, endings, journal, .. } = self;
-        let mut prepared = Prepared { has_samples: false, has_open_obligation: false };
-
+    /// Opens the first instances.
+    fn begin(&mut self) -> Result<(), Stop> {
+        let Prover { search, endings, journal, options, .. } = self;
         journal.begin(search, endings);
         search.relations = relations::tested(search);
         if !journal.skips(SAMPLING) {
             search.effort.allow(SAMPLING_WORK);
-            let sampled = relations::sample(search, self.depth);
-            prepared.has_samples = search.effort.unless_spent(sampled)? == Some(true);
+            let sampled = relations::sample(search, options.depth);
+            if search.effort.unless_spent(sampled)? == Some(true) {
+                self.backward = Backward::new(&search.theory, options.depth);
+            }
             journal.record(SAMPLING, true, search, endings);
         }
 
         if !journal.skips(AS_WRITTEN) {
-            let written = self.written.insert(Written::new(search, endings));
-            let invariants = search.properties.iter().filter(|property| property.is_invariant()).count();
-            let has_obligations = search.properties.iter().any(|property| property.is_obligation);
-            if self.depth == Depth::Full && invariants >= LEAST_SURVEYED && !has_obligations {
-                prepared.has_open_obligation = !written.check_briefly(search, endings)?;
-            }
-        }
-        Ok(*self.prepared.insert(prepared))
-    }
-
-    /// Tries the invariants as they are written.
-    fn begin(&mut self) -> Result<(), Stop> {
-        let Prepared { has_samples, .. } = self.prepare()?;
-        let Prover { search, endings, journal, .. } = self;
-
-        if let Some(written) = &mut self.written {
-            self.needs_second_pass = self.depth != Depth::Written;
-            written.prove(search, endings, self.depth, !self.needs_second_pass)?;
-            search.effort.is_on_credit = self.depth == Depth::Full && written.may_be_inductive();
-            journal.record(AS_WRITTEN, true, search, endings);
-        }
-
-        if has_samples {
-            self.backward = Backward::new(&search.theory, self.depth);
+            self.written = Some(Written::new(search, endings, options));
         }
         self.has_begun = true;
         Ok(())
     }
 
-    /// Proves what follows from the invariants as written and the clauses so far, even if some invariants fail.
-    fn second_pass(&mut self) -> Result<(), Stop> {
-        let Prover { search, endings, journal, written: Some(written), .. } = self else {
-            unreachable!("there has been a first pass")
-        };
-        journal.begin(search, endings);
-        written.prove(search, endings, self.depth, true)?;
-        journal.record(AS_WRITTEN, true, search, endings);
-        search.effort.is_on_credit = false;
-        self.needs_second_pass = false;
-        Ok(())
+    fn pass(&self) -> Pass {
+        self.written.as_ref().map_or(Pass::Finished, |written| written.pass)
     }
 
-    /// Invariants that may be inductive wait only for the head start of the backward search, within the same turn.
-    fn is_second_pass_due(&self) -> bool {
-        let due = if self.search.effort.is_on_credit { HEAD_START } else { SECOND_PASS };
-        self.needs_second_pass && (self.backward_work + self.inference_work >= due || !self.can_search())
+    /// Whether the invariants as written come next, even if the turn has no work left.
+    fn is_table_due(&self) -> bool {
+        let Some(written) = &self.written else { return false };
+        let searched = self.backward_work + self.inference_work;
+        match written.pass {
+            Pass::First => true,
+            // Invariants that may be inductive wait only for the head start of the backward search, within the same turn.
+            Pass::Between if self.search.effort.is_on_credit => searched >= HEAD_START || !self.can_search(),
+            Pass::Between => searched >= SECOND_PASS,
+            Pass::Second => written.failed_work <= searched || self.options.depth != Depth::Full,
+            Pass::Finished => false,
+        }
+    }
+
+    /// Makes the next attempt at the invariants as they are written.
+    fn work_on_table(&mut self) -> Result<(), Stop> {
+        let Prover { search, endings, journal, written: Some(written), .. } = self else {
+            unreachable!("a pass has not ended")
+        };
+        if written.pass == Pass::Between {
+            written.begin_second_pass(search, endings);
+        }
+
+        journal.begin(search, endings);
+        let advanced = written.advance(search, endings);
+        journal.record(AS_WRITTEN, true, search, endings);
+        search.effort.is_on_credit =
+            self.options.depth == Depth::Full && written.pass == Pass::Between && written.may_be_inductive();
+        advanced
     }
 
     fn can_search(&self) -> bool {
@@ -266,12 +242,14 @@ impl<'a> Prover<'a> {
             return !self.backward.is_finished();
         }
         let protocol = self.search.samples.translation.protocol;
-        let has_work = match self.depth {
+        let has_work = match self.options.depth {
             Depth::Written => false,
             Depth::Broad if protocol.histories.is_empty() && protocol.hinted_sets.is_empty() => {
-                self.inference_work < self.inference_factor * BROAD_WORK
+                self.inference_work < self.options.inference_factor * BROAD_WORK
             }
-            Depth::Broad => self.inference_work < HISTORY_WORK.max(self.inference_factor * BROAD_WORK),
+            Depth::Broad => {
+                self.inference_work < HISTORY_WORK.max(self.options.inference_factor * BROAD_WORK)
+            }
             Depth::Given | Depth::Full => true,
         };
         let is_finished = self.inferrer.as_ref().is_some_and(|inferrer| inferrer.is_finished(&self.endings));
@@ -315,70 +293,38 @@ impl<'a> Prover<'a> {
         Ok(())
     }
 
-    /// Does the beginning of the first turn. If brief attempts do not prove several invariants as they are written, it then
-    /// [surveys](Prover::survey) them before any longer attempt, and keeps the counterexamples in [`Outcomes::previews`]. Returns whether
-    /// it has. That has no effect on the turns.
-    ///
-    /// # Errors
-    /// A limit of the budget other than work is reached.
-    pub fn survey_early(&mut self, budget: &Budget) -> Result<bool, Stop> {
-        self.search.effort.begin_turn(budget);
-        if self.prepared.is_some() || self.is_exhausted() || !self.prepare()?.has_open_obligation {
-            return Ok(false);
-        }
-
-        self.survey = self.surveyed(SURVEY_WORK, budget);
-        for (preview, cause) in self.previews.iter_mut().zip(&self.survey.causes) {
-            *preview = cause.clone().map(Diagnosis::NotInductive);
-        }
-        Ok(true)
-    }
-
-    /// Checks each obligation of the open invariants as they are written, and of `fault`. It keeps the result in
-    /// [`Outcomes::survey`], and fills in the missing diagnoses. It has an allowance of its own, and no effect on later turns.
-    pub fn survey(&mut self, thoroughness: Thoroughness, budget: &Budget) {
+    /// Fills in the table for the user, and the missing diagnoses. No turn pays for that. Unless it `is_final`, it gets
+    /// only a small share of the work so far.
+    pub fn fill_table(&mut self, is_final: bool, budget: &Budget) {
         self.forget_stale_diagnoses();
-        let mut wanted = self.search.wanted(&self.endings);
-        wanted.retain(|position| !self.search.properties[*position].goal.is_deadlock);
+        let Prover { search, endings, written: Some(written), .. } = self else { return };
 
         // Almost any model has an unreachable deadlock that inference excludes, so a deadlock alone is no reason to hurry.
-        let is_needed = match thoroughness {
-            Thoroughness::Brief => !wanted.is_empty(),
-            Thoroughness::Full => !self.search.wanted(&self.endings).is_empty(),
-        };
-        if !self.has_begun || !is_needed {
+        let is_listed = |position: &usize| !search.properties[*position].goal.is_deadlock;
+        let mut wanted = search.wanted(endings);
+        if wanted.is_empty() || !is_final && !wanted.iter().any(is_listed) {
             return;
         }
+        wanted.retain(|position| is_listed(position) || self.options.depth == Depth::Written);
 
-        let work = if thoroughness == Thoroughness::Brief { BRIEF_SURVEY_WORK } else { SURVEY_WORK };
-        let survey = self.surveyed(work, budget);
+        let invariants = search.properties.iter().filter(|property| property.is_invariant()).count() as u64;
+        let share =
+            FILLING_WORK * invariants.max(1) + (self.backward_work + self.inference_work) / FILLING_RATIO;
+        let work = if is_final { u64::MAX } else { share.saturating_sub(self.filling_work) };
+
+        // A limit only leaves cells untried.
+        let effort = std::mem::replace(&mut search.effort, Effort::new(budget));
+        let _ = written.fill(search, endings, work);
+        wanted.retain(|position| Ending::is_open(endings[*position].as_ref()));
+        self.filling_work += std::mem::replace(&mut search.effort, effort).spent();
+
         for position in wanted {
-            if self.diagnoses[position].is_none() {
-                self.diagnoses[position] = survey.causes[position].clone().map(Diagnosis::NotInductive);
+            if matches!(self.diagnoses[position], None | Some(Diagnosis::GaveUp(_)))
+                && let Some(found) = written.cause(position)
+            {
+                self.diagnoses[position] = Some(Diagnosis::NotInductive(found.clone()));
             }
         }
-
-        // An earlier survey may have had more work, or more time.
-        let is_whole = survey.is_complete
-            || thoroughness == Thoroughness::Full && self.search.effort.budget.check().is_ok();
-        if is_whole || self.survey.failing.is_empty() {
-            self.survey = survey;
-        }
-    }
-
-    /// Returns the result of a survey with this much `work`, which is not charged to the turns.
-    fn surveyed(&mut self, work: u64, budget: &Budget) -> Survey {
-        let effort = std::mem::replace(&mut self.search.effort, Effort::new(budget));
-        self.search.effort.allow(work);
-
-        let Prover { search, endings, .. } = &*self;
-        let sampled = &self.inferrer.as_ref().map_or(&search.samples, Inferrer::samples).instances;
-        let survey = match &self.written {
-            Some(written) => written.survey(search, endings, sampled),
-            None => Written::new(search, endings).survey(search, endings, sampled),
-        };
-        self.search.effort = effort;
-        survey
     }
 
     /// Looks for the diagnoses that [`Prover::diagnose`] would give now, and keeps them in [`Outcomes::previews`]. It works on
@@ -434,23 +380,36 @@ impl<'a> Prover<'a> {
         if !self.has_begun {
             self.begin()?;
         }
-        if self.needs_second_pass {
-            self.second_pass()?;
+
+        // The second pass gets its share even if the searches have had little work.
+        while self.pass() == Pass::Between || self.is_table_due() {
+            if self.is_exhausted() {
+                break;
+            }
+            self.work_on_table()?;
+        }
+        let Prover { search, endings, journal, .. } = self;
+        if let Some(written) = &mut self.written {
+            journal.begin(search, endings);
+            written.conclude(search, endings)?;
+            journal.record(AS_WRITTEN, true, search, endings);
         }
 
         self.forget_stale_diagnoses();
         let Prover { search, endings, .. } = self;
-        if !search.wanted(endings).is_empty() {
+        if !search.wanted(endings).is_empty() && self.options.depth != Depth::Written {
             let inferrer = self.inferrer.get_or_insert_with(|| Inferrer::new(search, endings));
             for (known, found) in self.diagnoses.iter_mut().zip(inferrer.diagnose(search, endings)?) {
                 *known = found.or(known.take());
             }
         }
-        for (position, diagnosis) in
-            self.diagnoses.iter_mut().enumerate().filter(|(_, found)| found.is_none())
-        {
-            let impasse = self.written.as_ref().and_then(|written| written.impasse(position));
-            *diagnosis = impasse.cloned().map(Diagnosis::GaveUp);
+        if self.options.shows_table {
+            self.fill_table(true, budget);
+        }
+        for position in 0..self.diagnoses.len() {
+            if matches!(self.diagnoses[position], None | Some(Diagnosis::GaveUp(_))) {
+                self.diagnoses[position] = self.impasse(position).map(Diagnosis::GaveUp);
+            }
         }
         self.previews.fill(None);
         Ok(())
@@ -478,13 +437,14 @@ impl<'a> Prover<'a> {
             count = count.max(samples.instances.iter().map(|instance| instance.count()).sum());
         }
 
+        let written = if self.options.shows_table { self.written.as_ref() } else { None };
         let theory = self.search.theory.clone();
         let refusals = self.search.samples.refusals.borrow().clone();
         Outcomes {
             theory,
             outcomes,
             previews: self.previews.clone(),
-            survey: self.survey.clone(),
+            table: written.map_or_else(Vec::new, |written| written.table(&self.search, &self.endings)),
             enabled,
             size,
             samples: count,

@@ -51,10 +51,6 @@ pub(crate) mod brief_searches {
     pub(crate) const BROAD_WORK: u64 = 100_000_000;
     /// The same with an order from history, whose proofs need more clauses.
     pub(crate) const HISTORY_WORK: u64 = 200_000_000;
-    /// The work of the survey after the first turn, which most proofs have to wait for.
-    pub(crate) const BRIEF_SURVEY_WORK: u64 = 4_000_000;
-    /// The work of any other survey.
-    pub(crate) const SURVEY_WORK: u64 = 50_000_000;
     /// The work for encoding the instances of a preview.
     pub(crate) const PREVIEW_ENCODING_WORK: u64 = 10_000_000;
     /// The work for the previews of all properties, in budget checks.
@@ -259,23 +255,27 @@ pub(crate) mod directed {
 pub(crate) mod as_written {
     /// The work of a brief attempt, and of one with a least element.
     pub(crate) const BRIEF_WORK: u64 = 1_000_000;
-    /// The work of the directed search in a survey.
-    pub(crate) const DIRECTED_WORK: u64 = 3_000_000;
-    /// The maximum number of instances that a survey opens because a failure names them.
+    /// The work of a short directed run. A cell that fails pays for it before its counterexample is found.
+    pub(crate) const SHORT_WORK: u64 = 3_000_000;
+    /// The maximum number of instances that are opened because a failure names them.
     pub(crate) const MAX_NAMED_INSTANCES: usize = 8;
-    /// The least number of invariants for which the first pass begins with a survey. With fewer, it fails soon enough.
-    pub(crate) const LEAST_SURVEYED: usize = 3;
+    /// The least number of invariants for which the table is shown after each level. With fewer, a pass ends soon enough.
+    pub(crate) const LEAST_REPORTED: usize = 3;
     /// The work of a moderate attempt.
     pub(crate) const MODERATE_WORK: u64 = 20_000_000;
     /// The work of a long attempt. Each obligation gets its own, so the number of invariants and steps is not limited.
     pub(crate) const LONG_WORK: u64 = 300_000_000;
     /// The conflicts of the solver in one instance.
     pub(crate) const CONFLICTS: usize = 2_000;
-    /// The work on failed obligations after which the others get no long attempt. An inductive set has none.
-    pub(crate) const MAX_WASTED_FOR_LONG: u64 = 150_000_000;
-    /// The same for the moderate attempts, and for these at `Depth::Broad`.
-    pub(crate) const MAX_WASTED: u64 = 450_000_000;
-    pub(crate) const MAX_WASTED_IF_BROAD: u64 = 10_000_000;
+    /// The work for deriving a row from others. It comes before the long attempts at all cells of that row.
+    pub(crate) const DERIVATION_WORK: u64 = 150_000_000;
+    /// The price of the rows that such a derivation does not seem to need. It is above that of any other premise.
+    pub(crate) const PRICE_OUTSIDE_CORE: usize = 9;
+    /// The work for each invariant with which the rest of the table is filled at first. Each proof that takes more than one
+    /// turn has to wait for it.
+    pub(crate) const FILLING_WORK: u64 = 2_000_000;
+    /// The ratio of the work of the searches to the further work for that.
+    pub(crate) const FILLING_RATIO: u64 = 8;
 }
 
 /// The unbalanced instances that inference samples.

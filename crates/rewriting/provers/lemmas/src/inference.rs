@@ -48,11 +48,11 @@ const SAMPLING_WORK: Cap = Cap { items: "units of work for sampling", maximum: 3
 
 /// A limit that has kept the inference from trying some lemmas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Cap {
+pub(crate) struct Cap {
     /// The limited items, in the plural.
-    pub items: &'static str,
+    pub(crate) items: &'static str,
     /// Their maximum number.
-    pub maximum: usize,
+    pub(crate) maximum: usize,
 }
 
 impl Cap {
@@ -152,7 +152,7 @@ pub struct Inference<'a> {
     /// The first invariant among them.
     blamed: Option<Hopeless>,
     /// The caps that have been reached.
-    pub caps: BTreeSet<Cap>,
+    caps: BTreeSet<Cap>,
     /// Whether lemmas may be about the paths of a link. By default, they may.
     pub has_paths: bool,
     rounds: usize,
@@ -352,6 +352,9 @@ impl<'a> Inference<'a> {
             self.tables.push(table);
         }
         self.constants = vocabulary.constants;
+        for Cap { items, maximum } in &self.caps {
+            info!("z3: inference is limited to {maximum} {items}");
+        }
 
         budget.check()?;
         if !is_complete {

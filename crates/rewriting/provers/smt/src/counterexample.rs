@@ -131,7 +131,13 @@ impl Export<'_> {
                 for &id in open.iter().unique_by(|id| self.subject_of(**id)) {
                     let (property, moment) = self.subject_of(id);
                     if let Ok(counterexample @ Some(_)) = self.confirmed(id, premises, finite, &state) {
-                        let first = Gap { property, moment, counterexample, refuted: BTreeSet::new() };
+                        let first = Gap {
+                            property,
+                            moment,
+                            counterexample,
+                            refuted: BTreeSet::new(),
+                            is_tried: true,
+                        };
                         gaps.entry(property).or_insert(first).refuted.insert(moment);
                         refuted.push((property, moment));
                     }

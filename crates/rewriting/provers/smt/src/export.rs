@@ -14,7 +14,7 @@ mod expression;
 pub(crate) mod steps;
 pub(crate) mod sums;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use itertools::Itertools;
@@ -163,6 +163,8 @@ pub struct Export<'a> {
     pub(crate) borders: Vec<Term>,
     /// The positions of the facts of the table that the solver had when it proved each obligation.
     pub(crate) given: BTreeMap<usize, Vec<usize>>,
+    /// The obligations that the solver has had a query about.
+    pub(crate) sent: BTreeSet<usize>,
     locals: BTreeMap<LocalId, Term>,
     /// The number of expressions and blocks that have been translated.
     work: usize,
@@ -193,6 +195,7 @@ impl<'a> Export<'a> {
             constant_facts: truth(true),
             borders: Vec::new(),
             given: BTreeMap::new(),
+            sent: BTreeSet::new(),
             locals: BTreeMap::new(),
             work: 0,
         };

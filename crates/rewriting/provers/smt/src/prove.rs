@@ -10,7 +10,7 @@ use crate::export::architecture::{Instance, Witnesses};
 use crate::export::sums::SumAxioms;
 use crate::export::{Export, Meaning, Moment, NoExport, Obligation};
 use crate::script::harmless;
-use crate::solver::{Answer, Solver, SolverFailure, ask, charge_for};
+use crate::solver::{Answer, Solver, SolverFailure, ask, charge_for, is_affordable};
 use crate::term::Term;
 
 /// The result for one property.
@@ -44,6 +44,8 @@ pub struct Gap {
     pub counterexample: Option<Counterexample>,
     /// All moments at which the property is known to have one.
     pub refuted: BTreeSet<Moment>,
+    /// Whether the solver has had a query about it. Its allowance may have ended before.
+    pub is_tried: bool,
 }
 
 /// The invariants that a query assumes before the step.
@@ -74,6 +76,17 @@ struct Query {
     has_named_components: bool,
 }
 
+/// The queries that have been built, and not sent.
+#[derive(Default)]
+struct Batch {
+    /// The obligation of each, with the positions of its facts about the architecture.
+    asked: Vec<(usize, Vec<usize>)>,
+    queries: Vec<String>,
+}
+
+/// The length from which a batch is sent. Smaller queries wait for each other, since each exchange takes time.
+const BATCH_BYTES: usize = 100_000;
+
 /// One run of the solver on all open obligations.
 #[derive(Clone, Copy)]
 struct Attempt {
@@ -101,8 +114,9 @@ const ATTEMPTS: [Attempt; 9] = [
 ];
 
 /// The sum axioms that most proofs need, and all of them.
-const NARROW: SumAxioms = SumAxioms { sums: 2, has_named_elements: true, mixes_sequences: false };
-pub(crate) const WIDE: SumAxioms = SumAxioms { sums: 3, has_named_elements: true, mixes_sequences: true };
+const NARROW: SumAxioms = SumAxioms { sums: 2, mixes_sequences: false, ..WIDE };
+pub(crate) const WIDE: SumAxioms =
+    SumAxioms { sums: 3, has_named_elements: true, mixes_sequences: true, max_nodes: 200_000 };
 
 /// The steps between these two.
 const UNNAMED: SumAxioms = SumAxioms { sums: 2, has_named_elements: false, ..WIDE };
@@ -111,6 +125,10 @@ const TRIPLES: SumAxioms = SumAxioms { has_named_elements: false, ..WIDE };
 
 /// The number of attempts after which counterexamples are sought, so that the others are not wasted.
 const CHEAP_ATTEMPTS: usize = 4;
+
+/// The number of nodes of sum axioms about the same types that the queries of a script share. A design with 600 obligations
+/// would otherwise fill a gigabyte.
+const SCRIPT_NODES: usize = 2_000_000;
 
 const HEADER: &str = "\
 ; The proof obligations of the invariants as they are written. No proof was found by clauses.
@@ -148,7 +166,7 @@ impl Export<'_> {
 
         let gaps = first_gaps.unwrap_or_default();
         let lemmas = gaps.values().filter(|gap| self.invariants.contains_key(&gap.property));
-        let of_lemma = lemmas.min_by_key(|gap| gap.counterexample.is_none());
+        let of_lemma = lemmas.min_by_key(|gap| (gap.counterexample.is_none(), !gap.is_tried));
         let mut outcomes = Vec::new();
         for position in wanted {
             outcomes.push(if let Some(reason) = self.declined(*position) {
@@ -184,7 +202,10 @@ impl Export<'_> {
 
         let candidates = self.candidates(&[position]);
         let mut script = HEADER.to_owned();
-        for id in self.obligations_of(&candidates) {
+        let obligations = self.obligations_of(&candidates);
+        let share = SCRIPT_NODES / obligations.len().max(1);
+        let sum_axioms = SumAxioms { max_nodes: share.min(WIDE.max_nodes), ..WIDE };
+        for id in obligations {
             self.budget.check()?;
             let Obligation { property, moment, .. } = self.obligations[id];
             let name = harmless(self.properties[property].name);
@@ -195,7 +216,7 @@ impl Export<'_> {
                     format!("{} preserves {name}", harmless(&self.protocol.actions[action].name))
                 }
             };
-            let Query { formulas, .. } = self.query(id, &candidates, WIDE, Naming::With);
+            let Query { formulas, .. } = self.query(id, &candidates, sum_axioms, Naming::With);
             script +=
                 &format!("\n(echo \"{title}\")\n(set-logic ALL)\n{}(reset)\n", self.commands(&formulas, &[]));
         }
@@ -228,6 +249,8 @@ impl Export<'_> {
             open = self.attempt(number, &open, candidates, solver)?;
         }
 
+        // An obligation that has failed says more than one that was not tried.
+        open.sort_by_key(|id| !self.sent.contains(id));
         for id in open {
             let Obligation { property, moment, .. } = self.obligations[id];
             gaps.entry(property).or_insert(Gap {
@@ -235,6 +258,7 @@ impl Export<'_> {
                 moment,
                 counterexample: None,
                 refuted: BTreeSet::new(),
+                is_tried: self.sent.contains(&id),
             });
         }
         Ok(gaps)
@@ -249,8 +273,8 @@ impl Export<'_> {
         solver: &dyn Solver,
     ) -> Result<Vec<usize>, SolverFailure> {
         let Attempt { assumed, sum_axioms, naming, seed, limit } = ATTEMPTS[number];
-        let mut asked = Vec::new();
-        let mut queries = Vec::new();
+        let mut remaining = open.to_vec();
+        let mut batch = Batch::default();
         for &id in open {
             self.budget.check()?;
             let Some(premises) = self.assumed(id, assumed, candidates) else { continue };
@@ -260,22 +284,40 @@ impl Export<'_> {
                 continue;
             }
 
+            // A large query must not cost the small ones their turn.
             let query = self.commands(&formulas, &[]);
-            if !charge_for(solver, &query) {
-                return Ok(open.to_vec());
+            if !is_affordable(solver, &query, open.len()) {
+                continue;
             }
-            asked.push((id, facts));
-            queries.push(query);
+            charge_for(solver, &query);
+            batch.asked.push((id, facts));
+            batch.queries.push(query);
+            if batch.queries.iter().map(String::len).sum::<usize>() >= BATCH_BYTES {
+                self.send(std::mem::take(&mut batch), limit, seed, solver, &mut remaining)?;
+            }
         }
+        self.send(batch, limit, seed, solver, &mut remaining)?;
+        Ok(remaining)
+    }
 
-        let mut remaining = open.to_vec();
-        for ((id, facts), answer) in asked.into_iter().zip_eq(ask(solver, &queries, limit, seed)?) {
+    /// Runs the queries of a batch, and removes the obligations that are proved from the `remaining` ones.
+    fn send(
+        &mut self,
+        Batch { asked, queries }: Batch,
+        limit: u64,
+        seed: usize,
+        solver: &dyn Solver,
+        remaining: &mut Vec<usize>,
+    ) -> Result<(), SolverFailure> {
+        // The allowance may end before the last queries.
+        for ((id, facts), answer) in asked.into_iter().zip(ask(solver, &queries, limit, seed)?) {
+            self.sent.insert(id);
             if answer == Answer::Unsatisfiable {
                 remaining.retain(|other| *other != id);
                 self.given.insert(id, facts);
             }
         }
-        Ok(remaining)
+        Ok(())
     }
 
     /// Returns the properties that an attempt at an obligation assumes, unless it would only repeat another attempt.

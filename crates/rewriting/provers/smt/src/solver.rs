@@ -11,6 +11,9 @@ const MAX_BATCH: u64 = 10_000_000;
 /// The work for reading one byte of a script, in that unit.
 const WORK_PER_BYTE: u64 = 2;
 
+/// One query among several may use one of this many parts of the allowance for being read.
+const QUERY_PARTS: u64 = 8;
+
 /// A program that runs scripts in SMT-LIB, with the options of Z3.
 pub trait Solver {
     /// Returns the output for a script, which goes on after an error.
@@ -43,7 +46,8 @@ fn preamble(limit: u64, seed: usize) -> String {
     format!("(reset)\n(set-option :rlimit {limit})\n(set-option :smt.random_seed {seed})\n")
 }
 
-/// Runs some queries with a `limit` on the work for each, and returns their answers. Any other output voids them all.
+/// Runs some queries with a `limit` on the work for each, as far as the allowance lasts, and returns their answers. Any other
+/// output voids them all.
 pub(crate) fn ask(
     solver: &dyn Solver,
     queries: &[String],
@@ -66,7 +70,6 @@ pub(crate) fn ask(
         charge(solver, limit * found.iter().filter(|answer| **answer == Answer::Unknown).count() as u64);
         answers.extend(found);
     }
-    answers.resize(queries.len(), Answer::Unknown);
     Ok(answers)
 }
 
@@ -90,6 +93,12 @@ pub(crate) fn ask_for_values(
         charge(solver, limit);
     }
     Ok((answer, lines.map(str::to_owned).collect()))
+}
+
+/// Whether the solver can read a query, and keep most of its allowance if that is one of several `open` obligations.
+pub(crate) fn is_affordable(solver: &dyn Solver, query: &str, open: usize) -> bool {
+    let parts = if open > 1 { QUERY_PARTS } else { 1 };
+    WORK_PER_BYTE * query.len() as u64 <= solver.allowance().get() / parts
 }
 
 /// Charges the solver for reading a query, and returns whether it may get another.

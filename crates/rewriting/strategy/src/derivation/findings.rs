@@ -8,6 +8,7 @@ use paramcheck_rewriting_certificate::generalization::RANGES;
 use paramcheck_rewriting_search::subject::Subject;
 
 use super::Derivation;
+use crate::facts::Row;
 use crate::facts::{Fact, Facts};
 use crate::task::{CounterGap, Decision, Obstacle, Target, Task};
 
@@ -43,7 +44,7 @@ impl Derivation {
 
             // The provers may have declined the model itself, so this is the only diagnosis.
             (Derivation::WithoutCounters(_), Fact::NotPreserved(..) | Fact::Settled(_)) => Some(fact.clone()),
-            (Derivation::WithoutCounters(_), Fact::Surveyed(steps)) if !steps.is_empty() => {
+            (Derivation::WithoutCounters(_), Fact::Table(rows)) if rows.iter().any(Row::is_blamed) => {
                 Some(fact.clone())
             }
             (Derivation::WithoutCounters(_), Fact::Suspect(id, _)) if known.has_task(*id) => {

@@ -1,9 +1,9 @@
 //! The results of Z3, on which other methods may build.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use paramcheck_interface::PropertyId;
-use paramcheck_rewriting_lemmas::inference::{Cap, Lemma};
+use paramcheck_rewriting_lemmas::inference::Lemma;
 use paramcheck_rewriting_smt::Property;
 
 use super::Facts;
@@ -19,8 +19,6 @@ pub(crate) struct Solved {
     pub(crate) results: BTreeMap<PropertyId, Result<Proof, SmtGap>>,
     /// The inferred lemmas that have been proved.
     pub(crate) lemmas: Vec<Lemma>,
-    /// The caps that the inference has reached.
-    pub(crate) caps: BTreeSet<Cap>,
     /// The version of the program, once it has replied.
     pub(crate) version: Option<String>,
     /// The requests that a check as written would only repeat, each with the number of lemmas that the check had.
@@ -55,11 +53,6 @@ impl Solved {
 }
 
 impl Facts<'_> {
-    /// Returns the limits that have kept the inference for Z3 from trying some lemmas.
-    pub fn inference_caps(&self) -> BTreeSet<Cap> {
-        self.solved.caps.clone()
-    }
-
     /// Returns the version of Z3, as in `4.8.12`, if it has run and a current version proves more.
     pub fn outdated_solver(&self) -> Option<String> {
         let version = self.solved.version.clone()?;

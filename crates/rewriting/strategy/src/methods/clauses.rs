@@ -11,9 +11,9 @@ use paramcheck_base::limits::{Budget, Phase, Stop};
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
-use paramcheck_rewriting_clauses::induction::{Diagnosis, Moment};
+use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
-use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, Outcomes, Thoroughness};
+use paramcheck_rewriting_clauses::{self as clauses, Depth, Outcome, Outcomes};
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_rules::tree::RewritingTree;
@@ -25,7 +25,7 @@ use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_temporal::system::End;
 
 use self::prover::{ClauseProver, Searched, proved_claims, stated_lemmas};
-use crate::facts::{Draft, Fact, Facts, SurveyedStep};
+use crate::facts::{Draft, Fact, Facts, Row};
 use crate::methods::JointMethod;
 use crate::table::parts::CLAUSES_ORDERS;
 use crate::task::{ClauseGap, Decision, Obstacle, Proof, Record, Target};
@@ -52,15 +52,10 @@ pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
             none => none.insert(Searches::new(problem, &wanted, turn.budget)?),
         };
         current.wanted = wanted.into_iter().collect();
-        if let Some(plain) = &mut current.plain
-            && plain.survey_early(due, draft, turn)
-        {
-            return Err(Ending::Diagnosed);
-        }
         let attempts = current.resume(due, draft, turn, &mut numbers);
 
         // The methods that follow run further engines, which need the memory.
-        if turn.is_last() && !problem.tuning.is_lifted() {
+        if turn.is_last() && !problem.tuning.is_lifted() && !matches!(attempts, Err(Ending::Diagnosed)) {
             searches = None;
         }
         attempts
@@ -90,13 +85,16 @@ struct Searches<'p, 's> {
 impl<'p, 's> Searches<'p, 's> {
     fn new(problem: &'p Problem<'s>, wanted: &[PropertyId], budget: &Budget) -> Result<Self, Ending> {
         let plain = Search::new(problem, problem.theory(budget)?, wanted);
-        let hinted = problem.theories_with_sets(wanted, budget)?;
+        let is_plain = problem.tuning.is_only_induction;
+        let hinted = if is_plain { &[] } else { problem.theories_with_sets(wanted, budget)? };
         Ok(Searches {
             problem,
             wanted: wanted.iter().copied().collect(),
             plain: Some(plain),
             guided: hinted.iter().map(|view| Search::new(problem, view, wanted)).collect(),
-            lacks_orders: !CLAUSES_ORDERS.is_skipped(problem.tuning) && !problem.tuning.has_conjectures,
+            lacks_orders: !CLAUSES_ORDERS.is_skipped(problem.tuning)
+                && !problem.tuning.has_conjectures
+                && !is_plain,
         })
     }
 
@@ -175,18 +173,28 @@ struct Search<'p, 's> {
     decided: BTreeSet<usize>,
     /// The totals of the prover's attempts after its last turn.
     logged: Vec<clauses::Record>,
-    /// Whether it has had a turn.
-    has_begun: bool,
 }
 
 impl<'p, 's> Search<'p, 's> {
     fn new(problem: &'p Problem<'s>, view: &'p TheoryView<'s>, wanted: &[PropertyId]) -> Self {
         let skipped = problem.tuning.skipped.iter().filter_map(|name| name.strip_prefix("clauses/"));
         let skipped = skipped.map(str::to_owned).collect();
-        let depth = if view.guide.is_some() { Depth::Broad } else { Depth::Full };
-        let max_work = problem.tuning.has_conjectures.then(|| problem.tuning.budget.work.left());
-        let options =
-            clauses::Options { seed: problem.tuning.seed, skipped, depth, max_work, ..Default::default() };
+        let tuning = problem.tuning;
+        let depth = match view.guide {
+            Some(_) => Depth::Broad,
+            None if tuning.is_only_induction => Depth::Written,
+            None => Depth::Full,
+        };
+        let options = clauses::Options {
+            seed: tuning.seed,
+            skipped,
+            depth,
+            max_work: tuning.has_conjectures.then(|| tuning.budget.work.left()),
+            shows_table: view.guide.is_none() && !tuning.has_conjectures,
+            uses_all_time: tuning.uses_all_time,
+            threads: tuning.threads,
+            ..Default::default()
+        };
         let selection = view.select(wanted);
         let prover = ClauseProver::new(&view.translation, &view.skeleton, &selection.claims, options);
         Search {
@@ -197,7 +205,6 @@ impl<'p, 's> Search<'p, 's> {
             prover,
             decided: BTreeSet::new(),
             logged: Vec::new(),
-            has_begun: false,
         }
     }
 
@@ -224,26 +231,6 @@ impl<'p, 's> Search<'p, 's> {
         (self.problem.is_watched || turn.budget.deadline.is_some()) && !self.problem.tuning.has_conjectures
     }
 
-    /// Surveys the invariants before any long attempt at them. Returns whether there is a diagnosis to show.
-    fn survey_early(&mut self, due: &[Target<'_>], draft: &mut Draft<'_>, turn: &Turn<'_>) -> bool {
-        // Without any work, the turn would not begin.
-        if self.has_begun || !self.is_preview_wanted(turn) || turn.budget.work.left() < 2 {
-            return false;
-        }
-        self.withdraw_decided(due, draft);
-        turn.budget.progress.enter(Phase::Proving);
-        let Some(outcomes) = self.prover.survey_early(turn.budget) else { return false };
-
-        self.note_steps(&outcomes, draft);
-        let outcomes = Arc::new(outcomes);
-        for target in due {
-            if let Ok(claim) = self.selection.position(target.id) {
-                draft.note(target.id, self.obstacle(&outcomes, claim));
-            }
-        }
-        true
-    }
-
     fn resume(
         &mut self,
         due: &[Target<'_>],
@@ -263,6 +250,24 @@ impl<'p, 's> Search<'p, 's> {
 
         let Searched { outcomes, mut certificates } = searched;
         let outcomes = Arc::new(outcomes);
+
+        // A new proof ends the turn instead, so that it is reported too. The table goes on in the next round.
+        let has_proof = |target: &Target<'_>| {
+            self.selection
+                .position(target.id)
+                .is_ok_and(|claim| matches!(outcomes.outcomes[claim], Outcome::Proved(_)))
+        };
+        if self.prover.has_news() && (turn.is_last() || !due.iter().any(has_proof)) {
+            for target in due {
+                if let Ok(claim) = self.selection.position(target.id)
+                    && matches!(outcomes.outcomes[claim], Outcome::Unknown(..))
+                {
+                    draft.note(target.id, self.obstacle(&outcomes, claim));
+                }
+            }
+            return Err(Ending::Diagnosed);
+        }
+
         let mut attempts = Vec::new();
         for &target in due {
             attempts.push(self.conclude(target, &outcomes, &mut certificates, draft, turn, numbers));
@@ -273,12 +278,9 @@ impl<'p, 's> Search<'p, 's> {
 
     /// Takes a turn, and looks for the reasons why claims are still open.
     fn advance_and_diagnose(&mut self, draft: &mut Draft<'_>, turn: &Turn<'_>) -> Result<Searched, Bug> {
-        let mut searched = if std::mem::replace(&mut self.has_begun, true) {
-            self.prover.advance(turn.budget)?
-        } else {
-            self.prover.advance_and_survey(Thoroughness::Brief, turn.budget)?
-        };
-        let is_final = turn.is_last() || self.prover.is_exhausted();
+        let mut searched = self.prover.advance(turn.budget)?;
+        let is_over = !self.prover.has_news();
+        let is_final = is_over && (turn.is_last() || self.prover.is_exhausted());
         let is_second = turn.round == SECOND_DIAGNOSIS_ROUND;
 
         let mut claims = self.selection.claims.iter().zip_eq(&searched.outcomes.outcomes);
@@ -289,13 +291,11 @@ impl<'p, 's> Search<'p, 's> {
 
         if is_final {
             searched = self.prover.diagnose(turn.budget)?;
-        } else if is_preview_due && self.is_preview_wanted(turn) {
-            searched = self.prover.preview(turn.budget)?;
-        }
-
-        // The clauses that have been proved by now exclude some of the earlier counterexamples.
-        if is_second || is_final {
-            searched = self.prover.survey(turn.budget)?;
+        } else {
+            searched = self.prover.fill_table(turn.budget)?;
+            if is_over && is_preview_due && self.is_preview_wanted(turn) {
+                searched = self.prover.preview(turn.budget)?;
+            }
         }
         self.note_steps(&searched.outcomes, draft);
         Ok(searched)
@@ -322,19 +322,13 @@ impl<'p, 's> Search<'p, 's> {
             }
         }
 
-        let mut surveyed = Vec::new();
-        let mut add = |claim: usize, step: String, fails: bool| {
-            let invariant = self.problem.subject.find(name(claim));
-            surveyed.extend(invariant.map(|invariant| SurveyedStep { invariant, step, fails }));
-        };
-        for found in &outcomes.survey.failing {
-            add(found.property, found.step_name(protocol).expect("the counterexample has a step"), true);
+        let id = |claim: &usize| self.problem.subject.find(name(*claim));
+        let mut table = Vec::new();
+        for row in &outcomes.table {
+            let needs = row.needs.iter().filter_map(id).collect();
+            table.extend(id(&row.property).map(|id| Row { id, cells: row.cells.clone(), needs }));
         }
-        for impasse in &outcomes.survey.undecided {
-            let Moment::Step(step) = &impasse.moment else { unreachable!("the obligation is about a step") };
-            add(impasse.property, step.clone(), false);
-        }
-        draft.add(Fact::Surveyed(surveyed));
+        draft.add(Fact::Table(table));
     }
 
     /// Returns the result of a turn for one property.

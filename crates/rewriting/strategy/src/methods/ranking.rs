@@ -245,12 +245,16 @@ impl<'s> Search<'s> {
                 }
                 Err(NoRanking::Bug(bug)) => return Err(bug.into()),
                 Err(NoRanking::Gap(Gap::Stopped(stop))) => {
-                    if let Some(gap) = prover.closest()
+                    // Even without an argument, the user should learn how far the search has come.
+                    let is_first =
+                        !draft.task(target.id).obstacles.iter().any(|it| matches!(it, Obstacle::Ranking(..)));
+                    let gap = prover.closest().cloned().or(is_first.then_some(Gap::Stopped(stop)));
+                    if let Some(gap) = gap
                         && is_explained
                     {
                         draft.note(
                             target.id,
-                            Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.clone().into()),
+                            Obstacle::Ranking(Box::new((*prover.monitor).clone()), gap.into()),
                         );
                     }
                     return Err(stop.into());

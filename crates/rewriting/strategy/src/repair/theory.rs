@@ -192,7 +192,11 @@ impl<'a> Problem<'a> {
         for position in wanted.clone() {
             if !matches!(searched.outcomes.outcomes[position], Outcome::Proved(_)) {
                 let name = claims[position].name;
-                return Err(Rejection::Clauses(self.failure(name, prover.impasse(position), invariants)));
+                return Err(Rejection::Clauses(self.failure(
+                    name,
+                    prover.impasse(position).as_ref(),
+                    invariants,
+                )));
             }
         }
         Ok(searched.certificates.into_iter().flatten().try_collect()?)
@@ -215,15 +219,16 @@ impl<'a> Problem<'a> {
 
     /// Names a stored invariant as the model does, or else quotes it.
     fn describe(&self, formula: &Formula, theory: &Theory) -> String {
+        let formula = theory.normalized(formula, &[]);
         for Claim { property, name } in &self.declared {
             let cases = property.goal.cases();
             if *name != BUILT_IN_LEMMA
-                && cases.iter().any(|case| theory.normalized(&case.negated(), &[]) == *formula)
+                && cases.iter().any(|case| theory.normalized(&case.negated(), &[]) == formula)
             {
                 return format!("the invariant `{name}`");
             }
         }
-        format!("the invariant `{}`", Printer::new(&self.translation, theory).lemma(formula))
+        format!("the invariant `{}`", Printer::new(&self.translation, theory).lemma(&formula))
     }
 }
 

@@ -154,7 +154,7 @@ impl<'p, 's> Job<'p, 's> {
                 Ok(decision) => facts.push(Fact::Decided(id, Ok(decision))),
                 Err(Ending::Bug(bug)) => facts.push(Fact::Decided(id, Err(bug))),
                 Err(Ending::Invalid(invalid)) => return Err(invalid),
-                Err(Ending::Diagnosed) => unreachable!("a turn is interrupted only once"),
+                Err(Ending::Diagnosed) => unreachable!("an interrupted turn is continued"),
                 Err(Ending::Postponed | Ending::Waiting | Ending::Paused) => {}
                 Err(ending @ (Ending::Exhausted | Ending::Declined(_))) => {
                     self.ended.insert(id);

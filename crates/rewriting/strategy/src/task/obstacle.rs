@@ -39,8 +39,8 @@ pub enum Obstacle {
     Smt(SmtGap),
     /// No ranking can be stated, for this reason.
     NoMonitor(String),
-    /// The liveness lemma of this name has no proof.
-    OpenLemma(String),
+    /// These liveness lemmas had no proof at its last turn.
+    OpenLemma(Vec<PropertyId>),
     /// A part of the argument for this monitor is missing.
     Ranking(Box<Monitor>, Box<Gap>),
 }

@@ -131,7 +131,8 @@ impl<'s> Problem<'s> {
         let mut strength = Strength::Progress;
         for id in self.lemmas(target.id) {
             let Some(proved) = draft.established(id) else {
-                draft.note(target.id, Obstacle::OpenLemma(self.subject.properties[id.index()].name.clone()));
+                let open = self.lemmas(target.id).into_iter().filter(|id| draft.established(*id).is_none());
+                draft.note(target.id, Obstacle::OpenLemma(open.collect()));
                 return Err(Ending::Postponed);
             };
             extension.lemmas.push(proved.lemma.clone());

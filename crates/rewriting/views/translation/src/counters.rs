@@ -329,6 +329,7 @@ fn reduced(
         actions,
         initial,
         termination,
+        finished,
         value_sorts,
         counters,
         properties,
@@ -379,6 +380,9 @@ fn reduced(
     }
     for lemma in histories.iter_mut().flat_map(|history| &mut history.lemmas) {
         counts.condition(original, &[], lemma)?;
+    }
+    for condition in finished {
+        counts.condition(original, &condition.names, &mut condition.body)?;
     }
     for set in hinted_sets {
         counts.condition(original, &set.condition.names, &mut set.condition.body)?;

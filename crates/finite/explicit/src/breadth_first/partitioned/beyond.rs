@@ -11,11 +11,11 @@
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
+use paramcheck_base::parallel;
 
 use super::Search;
 use super::tally::Tally;
 use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK, evaluation_allowance, flow};
-use crate::breadth_first::parallel;
 use crate::breadth_first::visited::Visited;
 use crate::system::{Domain, Expanded, State, TransitionSystem};
 

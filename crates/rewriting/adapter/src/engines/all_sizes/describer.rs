@@ -104,6 +104,9 @@ impl Describer<'_, '_> {
     pub(super) fn provisional(&self, known: &Facts<'_>, task: &Task<'_>, result: CheckResult) -> Provisional {
         let coverage = if exhaustive(task).is_some() { Coverage::All } else { Coverage::Some };
         let mut support = Support::new(self.model, &known.seen().starts, coverage);
+        if known.seen().starts.vacuous.is_empty() {
+            support.stop = self.budget.check().err();
+        }
         if let Some(Ok(Decision::Proved(proof))) = &task.decision {
             support.excludes_faults = exhaustive(task).is_some_and(|proof| proof.excludes_faults);
             support.has_all_runs = has_all_runs(proof);

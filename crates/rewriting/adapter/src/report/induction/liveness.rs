@@ -14,6 +14,7 @@ use crate::model::RewritingModel;
 pub(crate) fn add_gap(model: &RewritingModel, examined: &ExaminedGap<'_>, result: &mut CheckResult) {
     let ExaminedGap { monitor, gap, examples, lacks_counterexample, states } = examined;
     let mut lines = vec![explain::gap::summary(monitor, gap)];
+    lines.extend(explain::gap::obligation(monitor, gap));
     lines.extend(explain::gap::unused_hints(monitor, examples));
     if *lacks_counterexample {
         result.remarks.push("no counterexample to induction was found in small instances".to_owned());

@@ -67,7 +67,13 @@ fn detail<'r>(result: &'r CheckResult, key: &str) -> Option<&'r Detail> {
 
 fn failing_steps(results: &[CheckResult], name: &str) -> Value {
     let result = results.iter().find(|result| result.property.name == name).unwrap();
-    detail(result, "failing-steps").map_or(Value::Null, |detail| detail.value.clone())
+    let mut entries = detail(result, "failing-steps").map_or(Value::Null, |detail| detail.value.clone());
+
+    // `table` tests the other cells.
+    for entry in entries.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
+        entry.retain(|key, _| key != "proved" && key != "needs");
+    }
+    entries
 }
 
 #[test]

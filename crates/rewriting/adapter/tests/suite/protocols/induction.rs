@@ -54,10 +54,18 @@ fn a_repeated_quantifier_is_instantiated_whichever_copy_holds() {
 /// Returns the output of `--why` for a property that must be proved.
 pub(super) fn why(text: &str, property: &str) -> String {
     let model = load(&source(text));
-    let result = result(&*model, property);
+    explained(&*model, &result(&*model, property))
+}
+
+/// Like [`why`], for a proof without some `methods`.
+pub(super) fn why_without(methods: &str, text: &str, property: &str) -> String {
+    explained(&*load(&source(text)), &decide_without(methods, text, property))
+}
+
+fn explained(model: &dyn Model, result: &CheckResult) -> String {
     assert_eq!(result.verdict(), Verdict::Proved, "{result:#?}");
     let family = model.family().unwrap();
-    family.explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap().remarks.join("\n")
+    family.explain(result, &Selection::Typical, false, &Budget::unlimited()).unwrap().remarks.join("\n")
 }
 
 pub(super) fn refutations(proof: &mut Induction) -> impl Iterator<Item = &mut Refutation> {
@@ -447,7 +455,7 @@ fn an_open_obligation_is_named_and_other_lemmas_stay_proved() {
     let found = &found.unwrap_or_else(|| panic!("{result:#?}")).value;
     assert_eq!(found["summary"], "it was not proved that `test` preserves `onto`");
     assert!(found["state"].to_string().contains("P#1.next == P#"), "{found}");
-    assert!(result.advice[0].text.starts_with("add an invariant"));
+    assert!(result.advice[0].text.contains("state an intermediate fact"));
 }
 
 #[test]

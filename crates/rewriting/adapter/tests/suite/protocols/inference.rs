@@ -11,7 +11,7 @@ use paramcheck_rewriting_strategy::views::theory::Claim;
 use paramcheck_rewriting_translation::theory::Translation;
 
 use super::clauses::{certificate, rejection};
-use super::induction::{read, why};
+use super::induction::{read, why, why_without};
 
 /// Runs `task` with a prover for the declared properties of a model.
 fn with_prover<T>(text: &str, options: Options, task: impl FnOnce(&mut ClauseProver<'_>) -> T) -> T {
@@ -225,7 +225,10 @@ fn the_checker_distinguishes_cells_by_each_of_eight_indices() {
 
 #[test]
 fn the_clauses_about_a_tree_with_numbers_are_in_the_terms_of_the_model() {
-    let clauses = why(&read("unbounded/repeated-wave"), "safe");
-    assert!(clauses.contains("created as Node[root = true]"), "{clauses}");
-    assert!(!clauses.contains("not shown") && !clauses.contains("start 1"), "{clauses}");
+    let text = read("unbounded/repeated-wave");
+    let inferred = why_without("clauses/backward", &text, "safe");
+    assert!(inferred.contains("created as Node[root = true]"), "{inferred}");
+    for clauses in [inferred, why(&text, "safe")] {
+        assert!(!clauses.contains("not shown") && !clauses.contains("start 1"), "{clauses}");
+    }
 }

@@ -179,6 +179,8 @@ pub struct Obligation {
     pub lemma: Option<usize>,
     /// The name of the property.
     pub name: String,
+    /// The step that it is about, if there is one, as the user knows it.
+    pub step: Option<String>,
     /// The error condition.
     pub error: Expr,
 }
@@ -219,13 +221,14 @@ impl Obligations {
                 budget.check()?;
                 for error in known.counterexamples(&claim, step, lemma)? {
                     let name = format!("lemma {position} for {}", monitor.step_name(step));
-                    obligations.push(Obligation { lemma: Some(position), name, error });
+                    let step = Some(monitor.step_name(step));
+                    obligations.push(Obligation { lemma: Some(position), name, step, error });
                 }
             }
             if let EventualClaim::Settles { order: Some(order), .. } = &claim {
                 let name = format!("the order of lemma {position} is strict");
                 let error = Wait::new(monitor).is_not_strict(order)?;
-                obligations.push(Obligation { lemma: Some(position), name, error });
+                obligations.push(Obligation { lemma: Some(position), name, step: None, error });
             }
             known.claims.push(claim);
         }
@@ -239,6 +242,7 @@ impl Obligations {
             obligations.push(Obligation {
                 lemma: None,
                 name: "a helpful action is enabled".to_owned(),
+                step: None,
                 error,
             });
         }
@@ -259,7 +263,10 @@ impl Obligations {
         }
         let mut goals = Vec::new();
         for obligation in &self.all {
-            translation.enter(format!("the obligation \"{}\"", obligation.name));
+            translation.enter(match &obligation.step {
+                Some(step) => format!("the obligation that {step} makes progress"),
+                None => "an obligation".to_owned(),
+            });
             let mut goal = translation.goal(goal::SafetyGoal::Condition(&obligation.error))?;
             goal.is_deadlock = obligation.lemma.is_none() && self.protocol.actions.len() > self.first_probe;
             goals.push(goal);

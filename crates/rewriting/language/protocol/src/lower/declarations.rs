@@ -66,6 +66,7 @@ pub(crate) fn declare(
         excluded: Vec::new(),
         histories: Vec::new(),
         termination: None,
+        finished: Vec::new(),
         value_sorts: Default::default(),
         counters: Default::default(),
         numbers: Numbers::default(),

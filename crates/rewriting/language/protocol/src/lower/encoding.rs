@@ -64,6 +64,9 @@ pub(super) fn protocol(protocol: &mut Protocol) -> Lowering<()> {
             ..condition(&context, constraint, &[])?
         };
     }
+    for finished in &mut protocol.finished {
+        finished.body = condition(&context, &finished.body, &finished.names)?;
+    }
     for property in &mut protocol.properties {
         safety(&context, property)?;
     }

@@ -163,6 +163,7 @@ fn has_only_plain_transitions(model: &Model) -> bool {
             behavior.parameters.is_empty() && behavior.guard.is_none() && behavior.block.is_none()
         }
         ComponentItem::Guard(guard) => guard.condition.is_none(),
+        ComponentItem::FinalWhen(_) => false,
         ComponentItem::States(_)
         | ComponentItem::Init(_)
         | ComponentItem::Final(_)

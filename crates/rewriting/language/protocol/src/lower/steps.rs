@@ -99,8 +99,7 @@ fn check_body<'a, T>(
 
 /// Fills in everything that the declarations of `protocol` leave open.
 pub(crate) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
-    protocol.termination = termination(model, protocol, report);
-    protocol.names.termination = items!(model, Final).map(|item| item.condition.clone()).collect();
+    super::termination::lower(model, protocol, report);
     let declarations = protocol.clone();
     let ports = declarations.architecture.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
     let mut state_ids = FxHashMap::default();
@@ -182,28 +181,12 @@ fn names_property(protocol: &Protocol, item: &Item) -> bool {
     safety.body.names().iter().any(|name| protocol.names.errors.contains_key(&name.text))
 }
 
-/// Returns the disjunction of the `final when` conditions, if there are any.
-fn termination(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Option<Expr> {
-    let mut scope = Scope::new(protocol);
-    let mut conditions = Vec::new();
-    for item in items!(model, Final) {
-        scope.enter(Context::Step);
-        match scope.condition(&item.condition) {
-            Ok(condition) => conditions.push(condition),
-            Err(error) => report.push(error),
-        }
-    }
-    report.extend(scope.warnings);
-    let span = conditions.first()?.span;
-    Some(Expr::any(conditions, span))
-}
-
 /// Lowers an invariant or an error condition.
 pub(crate) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
     scope.enter_property(&safety.name);
     let kind = safety.kind;
     let condition = scope.condition(&safety.body)?;
-    let error = if kind == SafetyKind::Invariant { condition.negated() } else { condition };
+    let error = if kind.is_invariant() { condition.negated() } else { condition };
     Ok(Safety {
         name: safety.name.text.clone(),
         kind,
@@ -363,7 +346,10 @@ impl<'a> Lowerer<'a> {
                 )
             }
             ComponentItem::Final(set) => self.state_set(owner, set).map(drop),
-            ComponentItem::States(_) | ComponentItem::Init(_) | ComponentItem::Variables(_) => Ok(()),
+            ComponentItem::States(_)
+            | ComponentItem::Init(_)
+            | ComponentItem::Variables(_)
+            | ComponentItem::FinalWhen(_) => Ok(()),
         }
     }
 

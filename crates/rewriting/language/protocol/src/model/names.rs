@@ -38,6 +38,8 @@ pub struct Names {
     pub(crate) invalid: FxHashMap<String, Diagnostic>,
     /// The `final when` conditions, which `deadlock` excludes.
     pub(crate) termination: Vec<ast::data::Expression>,
+    /// The condition that all components have finished, before its encoding, if any has a `final when`.
+    pub(crate) all_finished: Option<super::Expr>,
     pub(crate) links: FxHashMap<String, LinkId>,
     /// The error conditions, which properties can use as operands.
     pub(crate) errors: FxHashMap<String, NamedCondition>,

@@ -81,7 +81,9 @@ fn graph(components: &Components, id: TypeId, report: &mut Vec<Diagnostic>) -> O
             ComponentItem::Guard(guard) if guard.condition.is_none() => {
                 (&guard.states, Some(&guard.port), None, guard.span)
             }
-            ComponentItem::Transition(_) | ComponentItem::Guard(_) => return None,
+            ComponentItem::Transition(_) | ComponentItem::Guard(_) | ComponentItem::FinalWhen(_) => {
+                return None;
+            }
             ComponentItem::Init(set) => {
                 graph.initial = states(components, id, set, report)?;
                 continue;

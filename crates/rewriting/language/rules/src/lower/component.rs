@@ -148,7 +148,8 @@ impl<'a> Components<'a> {
                 ComponentItem::States(_)
                 | ComponentItem::Variables(_)
                 | ComponentItem::Init(_)
-                | ComponentItem::Final(_) => {}
+                | ComponentItem::Final(_)
+                | ComponentItem::FinalWhen(_) => {}
             }
         }
     }

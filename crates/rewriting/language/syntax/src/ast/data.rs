@@ -487,19 +487,30 @@ pub struct Safety {
     pub span: Span,
 }
 
-/// The two ways to state a safety property.
+/// The ways to state a safety property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SafetyKind {
     /// No reachable state satisfies the condition.
     Error,
     /// Every reachable state satisfies the condition.
     Invariant,
+    /// An invariant that only serves other properties.
+    Lemma,
 }
 
 impl SafetyKind {
     /// Returns the keyword.
     pub fn word(self) -> &'static str {
-        if self == SafetyKind::Error { "error" } else { "invariant" }
+        match self {
+            SafetyKind::Error => "error",
+            SafetyKind::Invariant => "invariant",
+            SafetyKind::Lemma => "lemma",
+        }
+    }
+
+    /// Whether the condition must hold, rather than fail.
+    pub fn is_invariant(self) -> bool {
+        matches!(self, SafetyKind::Invariant | SafetyKind::Lemma)
     }
 }
 

@@ -30,7 +30,7 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
     let after = input.advance().advance();
     input.peek_at(1).kind == TokenKind::Name
         && match input.word() {
-            "const" | "invariant" => after.at(Symbol::Equal),
+            "const" | "invariant" | "lemma" => after.at(Symbol::Equal),
             "def" => {
                 after.at(Symbol::Equal) || after.at(Symbol::LeftParen) && after.is_ahead(2, Symbol::Colon)
             }
@@ -46,7 +46,7 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
 /// Whether the item that starts here is parsed by [`declaration`], rather than as a rule.
 pub(super) fn is_declaration(input: Input<'_>) -> bool {
     let is_keyword = match input.word() {
-        "const" | "invariant" | "def" | "type" | "action" | "var" | "param" => {
+        "const" | "invariant" | "lemma" | "def" | "type" | "action" | "var" | "param" => {
             !input.is_ahead(1, Symbol::LeftParen)
         }
         "assume" => !is_rule_head(input),
@@ -83,6 +83,9 @@ pub(super) fn declaration(input: Input<'_>) -> ParseResult<'_, Item> {
         }
         "def" => return definition_or_procedure(start, rest),
         "type" => type_definition.map(Item::Type).parse(input)?,
+        "lemma" => {
+            safety(SafetyKind::Lemma, start, rest).map(|(rest, safety)| (rest, Item::Safety(safety)))?
+        }
         _ => safety(SafetyKind::Invariant, start, rest).map(|(rest, safety)| (rest, Item::Safety(safety)))?,
     };
     Ok((semicolon(input)?.0, item))
@@ -134,11 +137,12 @@ pub(super) fn proof_hints(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
 
 /// Parses `NAME = e` as the entire input. The keyword and the `;` are optional.
 pub(super) fn single_safety(kind: SafetyKind, input: Input<'_>) -> ParseResult<'_, Safety> {
-    let has_word = matches!(input.word(), "error" | "invariant") && !input.is_ahead(1, Symbol::Equal);
+    let has_word = matches!(input.word(), "error" | "invariant") && !input.is_ahead(1, Symbol::Equal)
+        || input.at_word("lemma") && begins_declaration(input);
     let rest = if has_word { input.advance() } else { input };
     if !rest.is_ahead(1, Symbol::Equal) {
         let keyword = match kind {
-            SafetyKind::Invariant => "invariant ",
+            SafetyKind::Invariant | SafetyKind::Lemma => "invariant ",
             SafetyKind::Error if has_word => "error ",
             SafetyKind::Error => "",
         };

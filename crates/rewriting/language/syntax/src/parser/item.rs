@@ -220,13 +220,7 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
         TokenKind::Keyword(Keyword::States) => listed(input, names("a state").map(ComponentItem::States))?,
         TokenKind::Keyword(Keyword::Init) => listed(input, state_set.map(ComponentItem::Init))?,
         TokenKind::Keyword(Keyword::Final) if data::begins_final(input) => {
-            let error = input.diagnose(
-                &codes::UNKNOWN_ITEM,
-                "`final when` is allowed only outside the components",
-                "",
-            );
-            return input
-                .fail(error.help("move it out, and quantify: `final when forall p in Proc: p.done;`"));
+            return data::termination.map(ComponentItem::FinalWhen).parse(input);
         }
         TokenKind::Keyword(Keyword::Final) => listed(input, state_set.map(ComponentItem::Final))?,
         TokenKind::Name if data::begins_variables(input) => {

@@ -52,7 +52,7 @@ fn prove(items: &str, depth: Depth, work: u64) -> Outcome {
         properties.push((invariant.name.as_str(), property));
     }
 
-    let options = Options { depth, ..Options::default() };
+    let options = Options { depth, shows_table: true, ..Options::default() };
     let mut prover = Prover::new(&translation, properties, Box::new(NoTopology), options);
     while prover.advance(&budget.with_work(work)).is_err() {}
     prover.diagnose(budget).unwrap();

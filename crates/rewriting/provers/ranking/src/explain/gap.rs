@@ -1,7 +1,7 @@
 //! Says why there is no proof: who waits, which step may repeat forever, and what the user can do next.
 //!
-//! These texts name only the model's steps and the user's sets. The sets that the search has guessed appear in
-//! [`progress`] alone.
+//! These texts name only the model's steps and the user's sets. The sets that the search has guessed appear only in
+//! [`obligation`] and [`progress`].
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
@@ -21,9 +21,9 @@ use crate::examples::{Example, Examples, Role};
 pub fn summary(monitor: &Monitor, gap: &Gap) -> String {
     let text = match gap {
         Gap::Unsupported(reason) => {
-            return format!("the lemmas of a ranking cannot be proved, because {reason}");
+            return format!("no ranking can be checked, because {reason}");
         }
-        Gap::Stopped(stop) => return format!("the search for a ranking was stopped: {stop}"),
+        Gap::Stopped(_) => return "the search ended before it had found a ranking to check".to_owned(),
         Gap::Enabledness(argument) if argument.helpful.is_empty() => {
             return "no wait was seen in small instances, but it was not proved that there is none"
                 .to_owned();
@@ -111,6 +111,14 @@ fn is_hinted(monitor: &Monitor, claim: &EventualClaim) -> bool {
     ranks.iter().all(|rank| hinted.contains(&rank.set))
 }
 
+/// Returns the obligation that is open, unless the [`summary`] has it.
+pub fn obligation(monitor: &Monitor, gap: &Gap) -> Option<String> {
+    let Gap::Lemma(argument, position) = gap else { return None };
+    let claim = &argument.lemmas[*position].claim;
+    let is_guessed = matches!(claim, EventualClaim::Settles { .. }) && !is_hinted(monitor, claim);
+    is_guessed.then(|| format!("it was not proved that {}", statement(monitor, claim)))
+}
+
 /// Returns a line for each reason why a hint was of no use.
 pub fn unused_hints(monitor: &Monitor, examples: &Examples) -> Vec<String> {
     let names = |sets: &[Set]| listed(sets.iter().map(|set| set_name(monitor, set)), "or");
@@ -182,8 +190,20 @@ pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, shown: Option<&Examp
             .get(property)
             .is_some_and(|hints| hints.lemmas.iter().any(|lemma| lemma == property));
 
+    // The user may have followed the advice before.
+    let own = protocol.hints.get(property);
+    let has_sets = own.is_some_and(|hints| !hints.sets.is_empty());
+    let has_stages = own.is_some_and(|hints| hints.lemmas.iter().any(|lemma| lemma != property))
+        || protocol
+            .hints
+            .iter()
+            .any(|(other, hints)| other != property && hints.lemmas.iter().any(|it| it == property));
+
     let text = match (gap, shown) {
-        (Gap::Unsupported(_) | Gap::Stopped(_), _) => return None,
+        (Gap::Stopped(_), _) => return None,
+        (Gap::Unsupported(_), _) => {
+            "simplify the step or the set that this is about; a step with branches can become one action for each"
+        }
         (_, Some(example)) if !example.is_reachable && example.has_begun_earlier => {
             "add an invariant that is false in this state; if a run reaches it, but not during a wait, the property \
              may fail only in large instances, or need a variable that records the wait"
@@ -206,6 +226,9 @@ pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, shown: Option<&Examp
             "no set shrinks on a cycle, so a fair action must end it; state what that action waits for as a liveness \
              property, and name it after `by`"
         }
+        (Gap::Cycle(..), _) if has_sets => {
+            "the sets after `by` do not bound this step: add one that it shrinks, and that no later step of the wait enlarges"
+        }
         (Gap::Cycle(..), _) if is_ring && monitor.waiters().is_empty() => {
             "if this step moves a token around the ring, name the component at which it stops, as in \
              `forall x in Node: … ~> …`; or define a set that the step shrinks, and name it after `by`"
@@ -220,6 +243,9 @@ pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, shown: Option<&Examp
         (Gap::Blocked(_), _) => "check the guard and the fairness of the action that should end the wait",
         (Gap::Lemma(..) | Gap::Enabledness(_), _) if property == LOCAL_DEADLOCK || monitor.is_possibility => {
             "search larger instances, in which the property may fail"
+        }
+        (Gap::Lemma(..) | Gap::Enabledness(_), _) if has_stages => {
+            "state as an invariant why this step keeps the progress that has been made, or why it is enabled"
         }
         (Gap::Lemma(..) | Gap::Enabledness(_), _) => {
             "divide the wait into stages: state each as a liveness property, and name it after `by`"

@@ -25,9 +25,6 @@ const MAX_SUMS: usize = 12;
 const MAX_NAMED: usize = 5;
 const MAX_FURTHER: usize = 3;
 
-/// The number of nodes after which a query gets no further sum axioms about the same types.
-const MAX_NODES: usize = 200_000;
-
 /// The instances of the sum axiom that a query gets.
 #[derive(Clone, Copy)]
 pub(crate) struct SumAxioms {
@@ -36,6 +33,8 @@ pub(crate) struct SumAxioms {
     pub(crate) has_named_elements: bool,
     /// Whether any two sums over sequences are combined. Otherwise, a sum is only compared with its value before the step.
     pub(crate) mixes_sequences: bool,
+    /// The number of nodes after which it gets no further ones about the same types. Those with fewer sums come first.
+    pub(crate) max_nodes: usize,
 }
 
 /// A sum without free names.
@@ -132,7 +131,7 @@ impl Export<'_> {
                     nodes += sum_axiom.size;
                     sum_axioms.push(sum_axiom);
                 }
-                if nodes > MAX_NODES {
+                if nodes > wanted.max_nodes {
                     break;
                 }
             }

@@ -6,12 +6,16 @@ use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_clauses::{Options, Outcome, smt};
 use paramcheck_rewriting_smt::{Export, NoExport};
 
-use super::prover::{ClauseProver, SEARCH_WORK};
+use super::prover::ClauseProver;
 use crate::views::Problem;
 use crate::views::smt_properties;
 
+/// The work of the search before an export, which also interrupts a long attempt. Whoever asks for the obligations has
+/// often seen that search fail.
+const EXPORT_WORK: u64 = 3_000;
+
 impl Problem<'_> {
-    /// Searches for a clause invariant that implies a safety property, and returns its proof obligations in SMT-LIB.
+    /// Searches briefly for a clause invariant that implies a safety property, and returns its proof obligations in SMT-LIB.
     /// If none is found, they are those of the invariants as written. The inner error means that these cannot be exported.
     ///
     /// # Errors
@@ -24,9 +28,9 @@ impl Problem<'_> {
             && let selection = view.select(&[id])
             && let Ok(position) = selection.position(id)
         {
-            let mut prover =
-                ClauseProver::new(&view.translation, &view.skeleton, &selection.claims, Options::default());
-            let searched = budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))?;
+            let options = Options { max_work: Some(EXPORT_WORK), ..Options::default() };
+            let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &selection.claims, options);
+            let searched = prover.advance(budget)?;
             let found = searched.outcomes;
             if let Outcome::Proved(proof) = &found.outcomes[position]
                 && matches!(searched.certificates[position], Some(Ok(_)))

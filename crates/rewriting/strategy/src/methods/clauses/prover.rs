@@ -19,9 +19,7 @@ use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
 use paramcheck_rewriting_clauses::induction::Impasse;
 use paramcheck_rewriting_clauses::print::Printer;
-use paramcheck_rewriting_clauses::{
-    Depth, DirectEngine, Options, Outcome, Outcomes, Prover, Start, Thoroughness,
-};
+use paramcheck_rewriting_clauses::{Depth, DirectEngine, Options, Outcome, Outcomes, Prover, Start};
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, NONE, Values};
 use paramcheck_rewriting_logic::links::Abstraction;
@@ -168,7 +166,7 @@ impl<'a> ClauseProver<'a> {
     }
 
     /// See [`Prover::impasse`].
-    pub(crate) fn impasse(&self, position: usize) -> Option<&Impasse> {
+    pub(crate) fn impasse(&self, position: usize) -> Option<Impasse> {
         self.prover.impasse(position)
     }
 
@@ -193,20 +191,9 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    /// Like [`ClauseProver::advance`], followed by a [survey](Prover::survey).
-    pub(crate) fn advance_and_survey(
-        &mut self,
-        thoroughness: Thoroughness,
-        budget: &Budget,
-    ) -> Result<Searched, Bug> {
-        let _ = self.prover.advance(budget);
-        self.prover.survey(thoroughness, budget);
-        self.results(budget)
-    }
-
-    /// Returns the results after [`Prover::survey_early`], if that has surveyed the invariants.
-    pub(crate) fn survey_early(&mut self, budget: &Budget) -> Option<Outcomes> {
-        (self.prover.survey_early(budget) == Ok(true)).then(|| self.prover.outcomes())
+    /// See [`Prover::has_news`].
+    pub(crate) fn has_news(&self) -> bool {
+        self.prover.has_news()
     }
 
     /// Like [`ClauseProver::advance`], but there are no certificates until all wanted claims are proved. So these share all
@@ -238,9 +225,9 @@ impl<'a> ClauseProver<'a> {
         self.results(budget)
     }
 
-    /// Returns the results after a full [survey](Prover::survey).
-    pub(crate) fn survey(&mut self, budget: &Budget) -> Result<Searched, Bug> {
-        self.prover.survey(Thoroughness::Full, budget);
+    /// Returns the results after [`Prover::fill_table`] has had its share of the work.
+    pub(crate) fn fill_table(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        self.prover.fill_table(false, budget);
         self.results(budget)
     }
 

@@ -229,7 +229,6 @@ impl<'w, 's> Worker<'w, 's> {
         loop {
             self.budget.check()?;
             let flow = self.run(|solver, budget| Ok(inference.round(&stated, served, solver, budget)?))?;
-            self.draft.add(Fact::SmtCaps(inference.caps.clone()));
             if flow.is_break() {
                 break;
             }

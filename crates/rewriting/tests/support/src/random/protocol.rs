@@ -352,7 +352,20 @@ impl Generator {
                 );
             }
         }
+        if self.is_whole {
+            lines.extend(self.own_final(kind, lines.concat().len() as u64));
+        }
         format!("component {} {{\n  {}\n}}", KINDS[kind], lines.join("\n  "))
+    }
+
+    /// Sometimes returns a `final when` for a component. It has a `seed` of its own, so the rest of the model stays the same.
+    fn own_final(&mut self, kind: usize, seed: u64) -> Option<String> {
+        let random = std::mem::replace(&mut self.random, Random::new(seed));
+        let own = Local { name: "self".to_owned(), ty: Type::Component(kind) };
+        self.scope = Scope { owner: Some(kind), locals: vec![own], ..Scope::default() };
+        let line = self.random.chance(25).then(|| format!("final when {};", self.condition(1)));
+        self.random = random;
+        line
     }
 
     fn transition(&mut self, kind: usize, from: usize, port: Option<&str>) -> String {

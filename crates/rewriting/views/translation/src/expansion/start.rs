@@ -30,6 +30,7 @@ pub(super) fn weakened(
         port_transitions: IndexVec::new(),
         initial: Vec::new(),
         termination: None,
+        finished: Vec::new(),
         ..protocol.clone()
     };
     probe.parameters.conditions = 0;

@@ -46,7 +46,7 @@ macro_rules! kinds {
 kinds! {
     Item: Component Rule Link Critical Liveness Response Fairness System Shape Constant Definition Type
         Variables Action Initial Safety Final Parameters Assumption Procedure;
-    ComponentItem: States Init Final Transition Guard Variables;
+    ComponentItem: States Init Final FinalWhen Transition Guard Variables;
     StateSet: All Names;
     ComponentFormula: Wsks Arrangement;
     Form: Terminates Response ResponseBySome AlwaysEach AlwaysSome LeadsToSome EventuallySome PossibleEach
@@ -66,7 +66,7 @@ kinds! {
     Type: Named Range Enumeration Set Members Sequence Below Optional Variant;
     TypeBody: Opaque Ordered Alias Record Natural Integer Variants;
     StatementKind: Assign Let If For Update Assert Call;
-    SafetyKind: Error Invariant;
+    SafetyKind: Error Invariant Lemma;
     Topology: Clique Line Ring Star Tree;
 }
 

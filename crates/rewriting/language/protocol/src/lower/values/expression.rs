@@ -205,6 +205,16 @@ impl<'a> Scope<'a> {
         Local::new(LocalId::new(self.locals - 1), name, ty)
     }
 
+    /// Gives new ids to the names that a closed `condition` binds.
+    pub(crate) fn refresh_names(&mut self, condition: &mut Expr) {
+        condition.shift_names(self.locals);
+        condition.visit(&mut |part| {
+            if let ExprKind::Quantified(_, local, _) | ExprKind::Sum(local, _) = &part.kind {
+                self.locals = self.locals.max(local.id.index() + 1);
+            }
+        });
+    }
+
     /// Declares a parameter of a step or a quantified name, in the current [case](Scope::by_cases). Returns its value, and
     /// one local name for each field.
     pub(crate) fn bind(
@@ -507,6 +517,10 @@ impl<'a> Scope<'a> {
             conjuncts.push(
                 self.within(&name, condition.span, Vec::new(), |scope| scope.condition(condition))?.negated(),
             );
+        }
+        if let Some(mut all_finished) = self.protocol.names.all_finished.clone() {
+            self.refresh_names(&mut all_finished);
+            conjuncts.push(all_finished.negated());
         }
         Ok(Expr::all(conjuncts, span))
     }

@@ -1,4 +1,4 @@
-//! The attempts at one obligation, from the cheapest to the most expensive.
+//! The attempts at one cell, from the cheapest to the most expensive.
 //!
 //! A brief run of the instantiation engine settles most obligations. If it does not, a counterexample to induction
 //! in a small instance may. Only without one does the instantiation engine persist: directed by the goal, with
@@ -9,25 +9,18 @@ use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::FieldId;
 
+use super::cell::{Cell, Level};
+use super::instances::Instances;
+use super::runs::{self, Run};
 use crate::cube::{Cube, Pattern};
-use crate::induction::finite::Finite;
 use crate::induction::links::{AlongLinks, Tried};
 use crate::induction::topology::{impossible_shape, topology_relations};
-use crate::induction::{Claims, ObligationKind, Task, least};
+use crate::induction::{Claims, Endings, ObligationKind, Task, least};
 use crate::refute::{Directed, Instantiator, Sketch, Structure};
 use crate::search::Search;
-use crate::tuning::as_written::{BRIEF_WORK, CONFLICTS, LONG_WORK, MODERATE_WORK};
-use crate::tuning::screening::ENCODING_WORK;
+use crate::tuning::as_written::{BRIEF_WORK, DERIVATION_WORK, LONG_WORK, MODERATE_WORK};
 use crate::tuning::term_depth::USUAL_TERM_DEPTH;
 use crate::witnesses;
-
-/// The last of the attempts that an obligation gets.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Persistence {
-    Brief,
-    Moderate,
-    Long,
-}
 
 /// The result of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,11 +34,14 @@ pub(super) enum Ended {
     Undecided,
 }
 
+/// What a level does after its [run](runs).
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Attempt {
-    Brief,
-    /// The search for a counterexample in the sampled instances.
-    Instances,
+    /// The searches for a counterexample.
+    SmallestInstance,
+    NamedInstances,
+    SampledInstances,
+    /// The directed run again, with the facts about the topology that it lacks.
     Directed,
     /// The proof of the property from the other invariants, by induction along links.
     ErrorAlongLinks,
@@ -55,6 +51,8 @@ enum Attempt {
     DerivationAlongLinks,
     /// The proof of the property from the other invariants, by a least element.
     Least,
+    /// The derivation of the lemma from those that small instances suggest.
+    FromCore,
     /// `Directed` again, with the table of the architecture. A refutation that runs out of work shows no missing fact.
     WithTable,
     /// The instantiation engine with increasing term depth.
@@ -63,25 +61,25 @@ enum Attempt {
     Bypass,
 }
 
-/// The knowledge about instances that all obligations share.
-#[derive(Default)]
-pub(super) struct Instances {
-    /// The encodings of the first sampled instances, unless they are too large.
-    encoded: Vec<Option<Finite>>,
-    /// The shapes that the direct engine has not decided.
-    rejected: Vec<Pattern>,
-}
-
-impl Instances {
-    /// Returns the encoding of the sampled instance at this position, after those of the earlier ones.
-    fn encoding(&mut self, search: &Search<'_>, position: usize) -> Result<Option<&mut Finite>, Stop> {
-        let setting = search.setting(position);
-        if position == self.encoded.len() {
-            self.encoded.push(setting.effort.at_most(ENCODING_WORK, || Finite::new(setting))?);
+/// Returns the attempts of a level, each with its work.
+fn plan(level: Level) -> &'static [(Attempt, u64)] {
+    match level {
+        Level::Brief => {
+            &[(Attempt::SmallestInstance, MODERATE_WORK), (Attempt::ErrorAlongLinks, MODERATE_WORK)]
         }
-
-        // The assumptions may exclude an instance that has no sample.
-        Ok(if setting.instance.count() > 0 { self.encoded[position].as_mut() } else { None })
+        Level::Short => {
+            &[(Attempt::NamedInstances, 2 * MODERATE_WORK), (Attempt::SampledInstances, 2 * MODERATE_WORK)]
+        }
+        Level::Moderate => &[(Attempt::Directed, MODERATE_WORK)],
+        Level::Varied => &[
+            (Attempt::LemmaAlongLinks, MODERATE_WORK),
+            (Attempt::DerivationAlongLinks, MODERATE_WORK),
+            (Attempt::Least, MODERATE_WORK),
+            (Attempt::Deepening, MODERATE_WORK),
+            (Attempt::Bypass, MODERATE_WORK),
+        ],
+        Level::Derived => &[(Attempt::FromCore, DERIVATION_WORK)],
+        Level::Long => &[(Attempt::Directed, LONG_WORK), (Attempt::WithTable, LONG_WORK)],
     }
 }
 
@@ -93,56 +91,47 @@ enum Refuted {
     No(Sketch),
 }
 
-/// The work on one obligation.
+/// The work on one cell.
 pub(super) struct Attempts<'s, 'a> {
-    search: &'s mut Search<'a>,
-    claims: &'s mut Claims,
-    instances: &'s mut Instances,
-    task: Task,
-    /// The relations that topology lemmas may use.
-    relations: Vec<FieldId>,
-    /// The best description of a state that has not been excluded.
-    pub(super) sketch: Option<Sketch>,
+    pub(super) search: &'s mut Search<'a>,
+    pub(super) endings: &'s Endings,
+    pub(super) claims: &'s mut Claims,
+    pub(super) instances: &'s mut Instances,
+    pub(super) cell: &'s mut Cell,
+    pub(super) task: Task,
+    /// Whether the user would be shown a counterexample.
+    pub(super) seeks_counterexample: bool,
 }
 
-impl<'s, 'a> Attempts<'s, 'a> {
-    pub(super) fn new(
-        search: &'s mut Search<'a>,
-        claims: &'s mut Claims,
-        instances: &'s mut Instances,
-        task: Task,
-    ) -> Self {
-        Attempts { relations: topology_relations(search), search, claims, instances, task, sketch: None }
-    }
-
-    /// Makes the attempts until one has a result.
-    pub(super) fn run(&mut self, persistence: Persistence) -> Result<Ended, Stop> {
-        let mut plan = vec![(Attempt::Brief, BRIEF_WORK), (Attempt::ErrorAlongLinks, MODERATE_WORK)];
-        if persistence >= Persistence::Moderate {
-            plan.push((Attempt::Instances, 2 * MODERATE_WORK));
-            plan.extend(
-                [
-                    Attempt::Directed,
-                    Attempt::LemmaAlongLinks,
-                    Attempt::DerivationAlongLinks,
-                    Attempt::Least,
-                    Attempt::Deepening,
-                ]
-                .map(|attempt| (attempt, MODERATE_WORK)),
-            );
-        }
-        if persistence == Persistence::Long {
-            plan.extend([(Attempt::Directed, LONG_WORK), (Attempt::WithTable, LONG_WORK)]);
-        }
-        if persistence >= Persistence::Moderate {
-            plan.push((Attempt::Bypass, MODERATE_WORK));
+impl Attempts<'_, '_> {
+    /// Makes the attempts of a level until one has a result. `run` is the first, if that has been made.
+    pub(super) fn run(&mut self, level: Level, run: Option<Run>) -> Result<Ended, Stop> {
+        let has_topology = !self.relations().is_empty();
+        let run = match run {
+            Some(run) => run,
+            // The short run only names instances, or saves time if the user waits for a table.
+            None if level == Level::Short && !self.seeks_counterexample => Run::default(),
+            // The directed attempt begins with the same run.
+            None if has_topology && matches!(level, Level::Moderate | Level::Long) => {
+                Run { is_saturated: true, ..Run::default() }
+            }
+            None => runs::single(self.search, self.claims, self.task, level)?,
+        };
+        self.cell.sketches.extend(run.sketches);
+        if let Some(refutation) = run.refutation {
+            self.claims.record(self.task, refutation);
+            return Ok(Ended::Settled);
         }
 
-        for (attempt, work) in plan {
+        // Only a fact about the topology could exclude a saturated structure. A counterexample may still be worth showing.
+        let is_satisfiable = run.is_saturated && level != Level::Short && !has_topology;
+        for &(attempt, work) in plan(level) {
             self.search.effort.allow(work);
             let ended = match attempt {
-                Attempt::Brief => self.briefly(),
-                Attempt::Instances => self.test(),
+                Attempt::SmallestInstance => self.in_smallest_instance(),
+                Attempt::NamedInstances => self.in_named_instances(),
+                Attempt::SampledInstances => self.in_sampled_instances(),
+                _ if is_satisfiable => break,
                 Attempt::ErrorAlongLinks => match self.claims.own_error(self.search, self.task) {
                     Some(error) => self.along_links(error),
                     None => continue,
@@ -155,7 +144,9 @@ impl<'s, 'a> Attempts<'s, 'a> {
                 },
                 Attempt::WithTable => self.with_table(),
                 Attempt::Least => self.derive_own(),
+                Attempt::FromCore => self.derive_row(),
                 Attempt::Bypass => self.bypass(),
+                Attempt::Directed if !run.is_saturated => continue,
                 Attempt::Directed | Attempt::Deepening => self.with_shapes(attempt),
             };
             if let Some(ended @ (Ended::Settled | Ended::Bypassed | Ended::Satisfiable)) =
@@ -164,42 +155,12 @@ impl<'s, 'a> Attempts<'s, 'a> {
                 return Ok(ended);
             }
         }
-        Ok(Ended::Undecided)
+        Ok(if is_satisfiable { Ended::Satisfiable } else { Ended::Undecided })
     }
 
-    fn briefly(&mut self) -> Result<Ended, Stop> {
-        let search = &*self.search;
-        let obligation = self.claims.obligation(search, self.task);
-        let premises = self.claims.premises(search, self.task, &obligation.formula);
-        let mut instantiator =
-            Instantiator::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
-
-        // If the work runs out, the structure of the first round remains as a sketch.
-        for term_depth in [0, USUAL_TERM_DEPTH] {
-            match instantiator.run(term_depth)? {
-                Ok(refutation) => {
-                    self.claims.record(self.task, refutation);
-                    return Ok(Ended::Settled);
-                }
-                Err(structure) => self.sketch = Some(structure.sketch(obligation.constants().count())),
-            }
-        }
-        let is_final = instantiator.is_saturated(USUAL_TERM_DEPTH) && self.relations.is_empty();
-        Ok(if is_final { Ended::Satisfiable } else { Ended::Undecided })
-    }
-
-    /// Tests whether the obligation is satisfiable in one of the sampled instances.
-    fn test(&mut self) -> Result<Ended, Stop> {
-        let failure = self.claims.kind(self.task).failure();
-        for position in 0..self.search.samples.instances.len() {
-            let setting = self.search.setting(position);
-            if let Some(finite) = self.instances.encoding(self.search, position)?
-                && self.claims.has_counterexample(finite, setting, self.task.claim, failure, CONFLICTS)?
-            {
-                return Ok(Ended::Satisfiable);
-            }
-        }
-        Ok(Ended::Undecided)
+    /// Returns the relations that topology lemmas may use.
+    fn relations(&self) -> Vec<FieldId> {
+        topology_relations(self.search)
     }
 
     /// Tries to refute `task` by induction along links.
@@ -296,7 +257,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
     }
 
     fn with_table(&mut self) -> Result<Ended, Stop> {
-        if !self.search.import_table(&self.relations)? {
+        if !self.search.import_table(&self.relations())? {
             return Ok(Ended::Undecided);
         }
         info!("as-written: imports the facts about the architecture");
@@ -307,18 +268,19 @@ impl<'s, 'a> Attempts<'s, 'a> {
     /// Alternates between the instantiation engine and the direct engine, which proves the topology lemmas that the
     /// instantiation engine lacks.
     fn with_shapes(&mut self, attempt: Attempt) -> Result<Ended, Stop> {
+        let relations = self.relations();
         let Search { theory, effort, .. } = &mut *self.search;
-        let witnesses = witnesses::topological(theory, effort, &self.relations)?;
-        let topology = [&self.relations[..], &witnesses].concat();
+        let witnesses = witnesses::topological(theory, effort, &relations)?;
+        let topology = [&relations[..], &witnesses].concat();
         loop {
-            let shape = match self.refute(attempt, &topology)? {
+            let shape = match self.refute(attempt, &relations, &topology)? {
                 Refuted::Unless(shape) => shape,
                 Refuted::Yes(refutation) => {
                     self.claims.record(self.task, refutation);
                     return Ok(Ended::Settled);
                 }
                 Refuted::No(sketch) => {
-                    self.sketch = Some(sketch);
+                    self.cell.sketches.push(sketch);
                     return Ok(Ended::Satisfiable);
                 }
             };
@@ -329,7 +291,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
 
             // If the shape is possible, its instance has been opened.
             let has_opened = self.instances.encoded.len() < self.search.samples.instances.len();
-            if has_opened && self.test()? == Ended::Satisfiable {
+            if has_opened && self.in_sampled_instances()? == Ended::Satisfiable {
                 return Ok(Ended::Satisfiable);
             }
         }
@@ -337,7 +299,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
 
     /// Runs the instantiation engine until it lacks a topology lemma. `topology` has the relations and their
     /// witness variables.
-    fn refute(&self, attempt: Attempt, topology: &[FieldId]) -> Result<Refuted, Stop> {
+    fn refute(&self, attempt: Attempt, relations: &[FieldId], topology: &[FieldId]) -> Result<Refuted, Stop> {
         let search = &*self.search;
         let obligation = self.claims.obligation(search, self.task);
         let premises = self.claims.premises(search, self.task, &obligation.formula);
@@ -351,7 +313,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
                 Ok(refutation) => return Ok(Refuted::Yes(refutation)),
                 Err(structure) => structure,
             };
-            for fields in [&self.relations, topology] {
+            for fields in [relations, topology] {
                 if let Some(shape) = self.impossible_shape(&structure, fields)? {
                     return Ok(Refuted::Unless(shape));
                 }
@@ -365,7 +327,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
                 Ok(refutation) => return Ok(Refuted::Yes(refutation)),
                 Err(structure) => structure,
             };
-            let fields = if term_depth < USUAL_TERM_DEPTH { &self.relations } else { topology };
+            let fields = if term_depth < USUAL_TERM_DEPTH { relations } else { topology };
             if let Some(shape) = self.impossible_shape(&structure, fields)? {
                 return Ok(Refuted::Unless(shape));
             } else if instantiator.is_saturated(term_depth) {

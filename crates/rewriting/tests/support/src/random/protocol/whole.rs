@@ -20,7 +20,7 @@ impl Generator {
         items.push(match self.random.below(3) {
             0 => format!("error e1 = !e0 & {other};"),
             1 => format!("error e1 = (e0 & deadlock) | {other};"),
-            _ => format!("invariant e1 = (exists y in A: y.state == a1) => !{other};"),
+            _ => format!("lemma e1 = (exists y in A: y.state == a1) => !{other};"),
         });
         items.extend(self.named_invariant());
         if self.random.chance(25) {

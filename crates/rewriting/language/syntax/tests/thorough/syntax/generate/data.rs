@@ -257,6 +257,9 @@ fn component(
     behavior: BoxedStrategy<Behavior>,
 ) -> BoxedStrategy<Item> {
     let statement = prop_oneof![
+        expression
+            .clone()
+            .prop_map(|condition| ComponentItem::FinalWhen(Constraint { condition, span: NOWHERE })),
         variables(expression).prop_map(ComponentItem::Variables),
         (name(), names(), expression.clone()).prop_map(|(port, states, condition)| {
             let states = StateSet::Names(states);
@@ -340,7 +343,7 @@ pub(super) fn model() -> BoxedStrategy<Model> {
         1 => names().prop_map(move |names| Item::Parameters(ModelParameters { names, span })),
         1 => (name(), parameters(), expression.clone())
             .prop_map(move |(name, parameters, body)| Item::Definition(Definition { name, parameters, body, span })),
-        2 => (select(vec![SafetyKind::Error, SafetyKind::Invariant]), name(), expression.clone(), vec(name(), 0..3))
+        2 => (select(vec![SafetyKind::Error, SafetyKind::Invariant, SafetyKind::Lemma]), name(), expression.clone(), vec(name(), 0..3))
             .prop_map(move |(kind, name, body, hints)| Item::Safety(Safety { kind, name, body, hints, span })),
         3 => (name(), behavior)
             .prop_map(move |(name, behavior)| Item::Action(Action { name, behavior, span })),
