@@ -4,9 +4,9 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::{Bug, PropertyId};
 use paramcheck_rewriting_clauses::{Options, Outcome, smt};
-use paramcheck_rewriting_smt::{Export, NoExport};
+use paramcheck_rewriting_smt::{Export, NoExport, Property};
 
-use super::prover::ClauseProver;
+use super::prover::{ClauseProver, SEARCH_WORK};
 use crate::views::Problem;
 use crate::views::smt_properties;
 
@@ -28,9 +28,13 @@ impl Problem<'_> {
             && let selection = view.select(&[id])
             && let Ok(position) = selection.position(id)
         {
-            let options = Options { max_work: Some(EXPORT_WORK), ..Options::default() };
+            // If only a proof can be exported, the search goes on.
+            let fallback = self.with_export(&properties, name, budget, |export, position| {
+                export.declined(position).cloned().map_or(Ok(()), Err)
+            });
+            let options = Options { max_work: fallback.is_ok().then_some(EXPORT_WORK), ..Options::default() };
             let mut prover = ClauseProver::new(&view.translation, &view.skeleton, &selection.claims, options);
-            let searched = prover.advance(budget)?;
+            let searched = budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))?;
             let found = searched.outcomes;
             if let Outcome::Proved(proof) = &found.outcomes[position]
                 && matches!(searched.certificates[position], Some(Ok(_)))
@@ -50,13 +54,23 @@ impl Problem<'_> {
             }
         }
 
+        Ok(self.with_export(&properties, name, budget, |export, position| export.script(position)))
+    }
+
+    /// Translates some `properties` as they are written, and calls `task` with the position of the one with this `name`.
+    fn with_export<T>(
+        &self,
+        properties: &[Property<'_>],
+        name: &str,
+        budget: &Budget,
+        task: impl FnOnce(&mut Export<'_>, usize) -> Result<T, NoExport>,
+    ) -> Result<T, NoExport> {
         let Some(position) = properties.iter().position(|property| property.name == name) else {
-            return Ok(Err(NoExport::Unsupported("the property is neither an invariant nor `fault`")));
+            return Err(NoExport::Unsupported("the property is neither an invariant nor `fault`"));
         };
         let Ok(table) = self.architecture(budget) else {
-            return Ok(Err(budget.check().err().unwrap_or(Stop::Work).into()));
+            return Err(budget.check().err().unwrap_or(Stop::Work).into());
         };
-        Ok(Export::new(self.subject.protocol, table, &properties, budget)
-            .and_then(|mut export| export.script(position)))
+        task(&mut Export::new(self.subject.protocol, table, properties, budget)?, position)
     }
 }
