@@ -223,7 +223,8 @@ pub(super) fn telling<'t>(
 /// Whether an obstacle is a counterexample to induction for an invariant that has since been violated. No lemma can
 /// exclude its state.
 pub(super) fn is_about_violated(problem: &Problem<'_>, known: &Facts<'_>, obstacle: &Obstacle) -> bool {
-    let (Obstacle::Clauses(gap), Some(theory)) = (obstacle, problem.translated()) else { return false };
+    let Obstacle::Clauses(gap) = obstacle else { return false };
+    let Some(theory) = problem.translated() else { return false };
     let Some(Diagnosis::NotInductive(found)) = gap.diagnosis() else { return false };
     let name = theory.select(&gap.wanted).claims[found.property].name;
     known

@@ -34,7 +34,7 @@ pub(super) enum Ended {
     Undecided,
 }
 
-/// What a level does after its [run](runs).
+/// An attempt that a level makes after its [run](runs).
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Attempt {
     /// The searches for a counterexample.

@@ -15,7 +15,7 @@ use crate::search::{Ending, Search};
 /// The name of the column for the initial states. It is a keyword, so no action has it.
 const START: &str = "init";
 
-/// What is known about a cell. A greater status needs more attention.
+/// The result for a cell so far. A greater status needs more attention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Status {
     /// It follows from the invariants, and perhaps from clauses that have been proved.
