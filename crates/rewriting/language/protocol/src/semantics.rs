@@ -342,25 +342,43 @@ impl<'a> Interpreter<'a> {
     /// An `init` condition has a fault, or the budget is exhausted.
     pub fn initial_states(&self, partial: &State, each: &mut dyn FnMut(State) -> bool) -> Result<(), Halt> {
         let unset = partial.indices().filter(|slot| partial[*slot] == UNSET).collect_vec();
-        // For each slot that has been set, its remaining values.
+        let protocol = self.instance.protocol;
+        let computed = &protocol.value_sorts.computed_starts;
+        // The order of the slots decides which runtime errors are met, so it is fixed if there can be any.
+        let can_fault = protocol.initial.iter().any(|it| it.contains(&|part| protocol.has_own_fault(part)));
+        let can_advance =
+            |slot: &SlotId| !can_fault && !computed.contains_key(&self.instance.slots[*slot].variable);
+
         let mut state = partial.clone();
-        let mut remaining = Vec::new();
+        // Each slot that has been set, with its remaining values.
+        let mut chosen = Vec::new();
         loop {
-            let is_possible = self.may_be_initial(&state)?;
-            match unset.get(remaining.len()) {
+            let mut evaluator = Evaluator::new(self, &state, &[]);
+            let is_possible = match evaluator.conjunction(&protocol.initial) {
+                Err(Halt::Unset) => true,
+                other => other?,
+            };
+
+            // If a condition gets its slots one after another, a wrong value shows at once. But a computed value needs the
+            // slots before it.
+            let wanted = evaluator.first_unset.filter(can_advance);
+            drop(evaluator);
+            match wanted.or_else(|| unset.iter().copied().find(|slot| state[*slot] == UNSET)) {
                 _ if !is_possible => {}
-                Some(&slot) => remaining.push(self.initial_values(slot, &state)?.into_iter()),
+                Some(slot) => chosen.push((slot, self.initial_values(slot, &state)?.into_iter())),
                 None if !each(state.clone()) => return Ok(()),
                 None => {}
             }
+
             loop {
                 self.tick()?;
-                let Some(next) = remaining.last_mut().map(Iterator::next) else { return Ok(()) };
-                state[unset[remaining.len() - 1]] = next.unwrap_or(UNSET);
+                let Some((slot, values)) = chosen.last_mut() else { return Ok(()) };
+                let next = values.next();
+                state[*slot] = next.unwrap_or(UNSET);
                 if next.is_some() {
                     break;
                 }
-                remaining.pop();
+                chosen.pop();
             }
         }
     }

@@ -42,11 +42,13 @@ pub(super) struct Evaluator<'a> {
     pub(super) state: &'a State,
     /// The value of each name, or [`UNSET`].
     pub(super) locals: SmallVec<[i64; 32]>,
+    /// The first slot of a partial state that has been read although it is not set.
+    pub(super) first_unset: Option<SlotId>,
 }
 
 impl<'a> Evaluator<'a> {
     pub(super) fn new(interpreter: &'a Interpreter<'a>, state: &'a State, arguments: &[i64]) -> Self {
-        Evaluator { interpreter, state, locals: SmallVec::from_slice(arguments) }
+        Evaluator { interpreter, state, locals: SmallVec::from_slice(arguments), first_unset: None }
     }
 
     pub(super) fn bind(&mut self, local: &Local, value: i64) {
@@ -257,14 +259,19 @@ impl<'a> Evaluator<'a> {
             return self.computed(place);
         }
 
-        let value = if place.indices.is_empty() {
-            let slot = instance.slot(place.variable, self.owner(place)?, &[]);
-            self.state[slot.expect("the owner has the variable")]
+        let (slot, value) = if place.indices.is_empty() {
+            let slot =
+                instance.slot(place.variable, self.owner(place)?, &[]).expect("the owner has the variable");
+            (slot, self.state[slot])
         } else {
             let (slot, key) = self.address(place)?;
-            instance.element(self.state, slot, &key)
+            (slot, instance.element(self.state, slot, &key))
         };
-        if value == UNSET { Err(Halt::Unset) } else { Ok(value) }
+        if value == UNSET {
+            self.first_unset.get_or_insert(slot);
+            return Err(Halt::Unset);
+        }
+        Ok(value)
     }
 
     /// Evaluates the forms that [`Evaluator::value`] does not handle itself.
