@@ -3,6 +3,7 @@
 //! Each change is tried by taking the steps again on the reference semantics, and is kept if the run still violates the property.
 //! The work is limited, so the result need not be minimal.
 
+mod phases;
 mod steps;
 mod transfer;
 
@@ -39,6 +40,7 @@ const LOOSE_RUNS: usize = 3;
 pub fn with_fewer_steps(subject: Subject<'_>, goal: &Goal, violated: Violated, budget: &Budget) -> Violated {
     let Some(mut shrinker) = Shrinker::new(subject, goal, &violated) else { return violated };
     shrinker.cut(&budget.with_work(CUTTING_WORK));
+    shrinker.try_phases(budget);
     shrinker.result(violated, budget)
 }
 
@@ -55,6 +57,7 @@ pub fn shrunk(subject: Subject<'_>, goal: &Goal, violated: Violated, budget: &Bu
         }
     }
     shrinker.cut(&budget.with_work(CUTTING_WORK));
+    shrinker.try_phases(budget);
     shrinker.result(violated, budget)
 }
 
@@ -134,6 +137,18 @@ impl<'a> Shrinker<'a> {
             && let Some(detector) = &Detector::new(self.subject, instance, self.goal)
         {
             self.is_cut = Cutter { instance, detector, trail, witness }.cut(budget).is_ok();
+        }
+    }
+
+    /// Replaces a long run by a shorter one that repeats a few steps, if it finds one. That search has its own limit.
+    fn try_phases(&mut self, budget: &Budget) {
+        let budget = &budget.with_work(u64::MAX);
+        let Candidate { net, representation, trail, .. } = &mut self.best;
+        if let Some(instance) = &lay_out(self.subject, net, representation.clone(), budget)
+            && let Some(detector) = &Detector::new(self.subject, instance, self.goal)
+            && let Ok(Some(shorter)) = phases::in_phases(Walker::new(instance, 0, budget), detector, trail)
+        {
+            *trail = shorter;
         }
     }
 
