@@ -81,7 +81,7 @@ fn searches_end_at_the_limits_on_memory_and_time() {
 fn an_interrupt_keeps_the_partial_result() {
     let model = super::file(&super::folder("instances-interrupt"), "choices.rs", CHOICES);
     for (call, list) in [
-        (&["instances", &model, "--max-size", "40"][..], "instances"),
+        (&["instances", &model, "--max-size", "40", "--limit", "1000000000"][..], "instances"),
         (&["crosscheck", HERMAN, "--max-size", "1000", "--max-states", "1000000000"], "crosschecks"),
     ] {
         let child = command(&[call, &["--json"]].concat()).spawn_watched().unwrap();

@@ -45,11 +45,31 @@ pub fn simulate<V>(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Vec<Finding<V>>, Declined> {
+    simulate_with(
+        |ordinary, steps| space.sampler(ordinary, steps, options.seed),
+        properties,
+        fault,
+        options,
+        budget,
+    )
+}
+
+/// Like [`simulate`], with the runs of a sampler. `start` creates it, given the properties other than `fault` and the length.
+///
+/// # Errors
+/// As for [`simulate`].
+pub fn simulate_with<'s, V>(
+    start: impl FnOnce(&[PropertyId], usize) -> Result<Box<dyn Sampler<V> + 's>, Declined>,
+    properties: &[PropertyId],
+    fault: Option<PropertyId>,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<Finding<V>>, Declined> {
     let steps = options
         .max_steps
         .ok_or_else(|| Failure::invalid("random runs need a maximum length", "add --max-steps N"))?;
     let ordinary = properties.iter().copied().filter(|id| Some(*id) != fault).collect_vec();
-    let sampler = &*space.sampler(&ordinary, steps, options.seed)?;
+    let sampler = &*start(&ordinary, steps)?;
     let mut tallies = properties
         .iter()
         .map(|&property| Tally { property, held: 0, cut: 0, found: None, undecided: None })

@@ -9,7 +9,7 @@ use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_search::enumeration::not_enumerated;
+use paramcheck_rewriting_search::enumeration::{Census, not_enumerated};
 use paramcheck_rewriting_unfolding::census::{self, census};
 use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_rewriting_unfolding::path::Paths;
@@ -55,7 +55,12 @@ pub(crate) fn list(
         ListedInstance { instance: print_term(system, tree), size: sizes::total(system, tree), details }
     };
 
-    let sizes = match Selected::new(system, selection, budget)? {
+    let selected = Selected::new(system, selection, budget)?;
+    if let Some(instances) = counted(system, &selected, limit, entry, budget) {
+        return Ok(instances);
+    }
+
+    let sizes = match selected {
         Selected::Sizes(sizes) => sizes,
         several @ (Selected::Alike(_) | Selected::Bounded(_)) => {
             return Ok(enumerated(system, &several, limit, entry, budget));
@@ -86,6 +91,46 @@ pub(crate) fn list(
         listed,
         incomplete: end.err().map(not_enumerated),
     })
+}
+
+/// Counts instances without enumerating them, if that is possible, and describes the first `limit` by `entry`.
+fn counted(
+    system: &System,
+    selected: &Selected,
+    limit: usize,
+    entry: impl Fn(&RewritingTree, &Net) -> ListedInstance,
+    budget: &Budget,
+) -> Option<Instances> {
+    budget.progress.enter(Phase::Listing);
+    let mut instances = selected.all(system, Signature::default());
+    let census = instances.census()?;
+
+    // The list comes first, since the count of a huge size may take all the time.
+    let mut listed = Vec::new();
+    let mut incomplete = None;
+    while listed.len() < limit && incomplete.is_none() {
+        match instances.next(budget) {
+            Ok(Some(net)) => listed.push(entry(net.tree(), &net)),
+            Ok(None) => break,
+            Err(why) => incomplete = Some(why),
+        }
+    }
+
+    let Census { sizes, mut counter } = census;
+    let mut counts = Vec::new();
+    for size in sizes {
+        match counter.trees(size, budget) {
+            Ok(trees) => counts.push(SizeCount { size, instances: trees.to_string(), states: None }),
+            Err(stop) => {
+                incomplete = Some(stop.into());
+                break;
+            }
+        }
+    }
+    if !matches!(selected, Selected::Sizes(_)) {
+        counts.retain(|count| count.instances != "0");
+    }
+    Some(Instances { counts, listed, incomplete })
 }
 
 /// Counts instances by enumerating them, and describes the first `limit` by `entry`.

@@ -2,11 +2,13 @@
 //!
 //! Nothing is proved. Random runs need neither the initial states nor the successors of a state to be listed.
 
+mod drawn;
+
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::verdict::programs::bounded;
-use paramcheck_checker::verdict::simulation::simulate;
+use paramcheck_checker::verdict::simulation::simulate_with;
 use paramcheck_checker::{Declined, Finding, Limits, Space, commands, needs_all_runs};
 use paramcheck_interface::{Decided, Failure, Options, PropertyId, Reason};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
@@ -23,6 +25,7 @@ use paramcheck_rewriting_search::subject::obligations;
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_unfolding::net::Net;
 
+use self::drawn::DrawnRuns;
 use super::counterexample;
 use crate::model::RewritingModel;
 use crate::model::instance::Selected;
@@ -77,7 +80,6 @@ impl Engine for Bounded<'_> {
             &model.core.system,
             model.subject().signature(progress.iter().map(|property| property.goal)),
         );
-        let mut examined = 0;
         while progress.iter().any(Progress::is_open)
             && let Some(net) = instances.next(budget).transpose()
         {
@@ -87,16 +89,14 @@ impl Engine for Bounded<'_> {
                 Ok(findings) => findings,
                 Err(declined) => vec![declined.finding()?; open.len()],
             };
-            examined += usize::from(!findings.is_empty());
-            for (property, mut finding) in open.into_iter().zip(findings) {
-                // Each instance has its own distribution of runs, so frequencies are not added up.
-                for detail in
-                    finding.details.iter_mut().filter(|detail| detail.key == "simulation" && examined > 1)
-                {
-                    detail.text = format!("in the last of {examined} simulated instances, {}", detail.text);
-                    detail.value["instances"] = examined.into();
-                }
+            let is_simulated = self.options.simulate.is_some() && !findings.is_empty();
+            for (property, finding) in open.into_iter().zip(findings) {
                 property.finding = Some(finding);
+            }
+
+            // The random runs have drawn their own instances.
+            if is_simulated {
+                break;
             }
         }
 
@@ -148,7 +148,16 @@ impl Bounded<'_> {
         }
 
         let instance = &subject.represented(net, Some(representation(subject)), budget).map_err(not_built)?;
-        self.search(&InterpretedSpace::new(subject, instance, &goals, budget)?, net, open, budget)
+        let space = &InterpretedSpace::new(subject, instance, &goals, budget)?;
+        if self.options.simulate.is_none() {
+            return self.search(space, net, open, budget);
+        }
+
+        let ids = (0..goals.len()).map(PropertyId::new).collect_vec();
+        let fault = goals.iter().position(|goal| matches!(goal, Goal::Safety(Violation::Fault)));
+        let start =
+            |ordinary: &[PropertyId], steps| DrawnRuns::start(self, space, &goals, ordinary, steps, budget);
+        simulate_with(start, &ids, fault.map(PropertyId::new), &self.options, budget)
     }
 
     /// Searches the instance of `net`. The `space` knows each open property by its position.
@@ -161,12 +170,6 @@ impl Bounded<'_> {
     ) -> Result<Vec<Finding<Violated>>, Declined> {
         let options = &self.options;
         let ids = (0..open.len()).map(PropertyId::new).collect_vec();
-        if options.simulate.is_some() {
-            let fault =
-                open.iter().position(|property| matches!(property.goal, Goal::Safety(Violation::Fault)));
-            return simulate(space, &ids, fault.map(PropertyId::new), options, budget);
-        }
-
         let limits = Limits { depth: options.max_steps, ..search_limits(options, net, budget) };
         let mut findings = Vec::new();
         for (id, property) in ids.into_iter().zip(open) {

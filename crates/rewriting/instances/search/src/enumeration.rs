@@ -3,12 +3,13 @@
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
-use paramcheck_rewriting_unfolding::enumerate::{Trees, trees_with_counts, trees_within};
+use paramcheck_rewriting_unfolding::enumerate::{Counter, Trees, trees_with_counts, trees_within};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::structure::Signature;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
@@ -17,6 +18,14 @@ use rustc_hash::FxHashSet;
 
 use super::sizes::counts_of;
 use crate::sizes::Counts;
+
+/// The means to count the instances of an enumeration.
+pub struct Census<'a> {
+    /// Their sizes.
+    pub sizes: RangeInclusive<usize>,
+    /// The number of instances of each size.
+    pub counter: Counter<'a>,
+}
 
 /// Some instances, in order of size.
 pub struct Enumeration<'a> {
@@ -95,11 +104,7 @@ impl<'a> Enumeration<'a> {
             while let Some(trees) = &mut self.trees
                 && let Some(tree) = trees.next_within(budget)?
             {
-                let (system, mut tree) = match self.bounded {
-                    Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
-                    None => (self.system, tree),
-                };
-                check_bounds(system, &tree)?;
+                let (system, mut tree) = self.with_values(tree)?;
                 if let Some(earlier) = &mut self.raised {
                     tree = system.with_initial_values(&tree);
                     if !earlier.insert(tree.clone()) {
@@ -113,12 +118,52 @@ impl<'a> Enumeration<'a> {
             let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
             self.size = size;
             budget.check()?;
-            let trees = match &self.counts {
-                Some(counts) => trees_with_counts(self.system, counts, budget)?,
-                None => trees_within(self.system, size, budget)?,
-            };
-            self.trees = Some(trees.distinguished_by(&self.signature));
+            self.trees = Some(self.trees_of(size, budget)?);
         }
+    }
+
+    /// Draws one of the instances, unless there is none: first a size, and then a tree of that size.
+    ///
+    /// # Errors
+    /// As for [`Enumeration::next`].
+    pub fn draw(mut self, random: &mut Random, budget: &Budget) -> Result<Option<Cow<'a, Net>>, Unknown> {
+        let Some(sizes) = self.sizes.take() else { return self.next(budget) };
+        let mut sizes: Vec<usize> = sizes.collect();
+        while !sizes.is_empty() {
+            let size = sizes.swap_remove(random.below(sizes.len() as u64) as usize);
+            if let Some(tree) = self.trees_of(size, budget)?.draw(random, budget)? {
+                let (system, tree) = self.with_values(tree)?;
+                let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget).map_err(not_enumerated)?;
+                return Ok(Some(Cow::Owned(net)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Prepares to count the instances that remain, unless only listing them can tell their number.
+    pub fn census(&self) -> Option<Census<'a>> {
+        Some(Census {
+            sizes: self.sizes.clone()?,
+            counter: Counter::new(self.system, self.counts.as_deref())?,
+        })
+    }
+
+    fn trees_of(&self, size: usize, budget: &Budget) -> Result<Trees<'a>, Stop> {
+        let trees = match &self.counts {
+            Some(counts) => trees_with_counts(self.system, counts, budget)?,
+            None => trees_within(self.system, size, budget)?,
+        };
+        Ok(trees.distinguished_by(&self.signature))
+    }
+
+    /// Adds the values to a tree if it lacks them, and returns it with its system.
+    fn with_values(&self, tree: RewritingTree) -> Result<(&'a System, RewritingTree), Unknown> {
+        let (system, tree) = match self.bounded {
+            Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
+            None => (self.system, tree),
+        };
+        check_bounds(system, &tree)?;
+        Ok((system, tree))
     }
 }
 

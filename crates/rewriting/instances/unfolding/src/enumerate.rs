@@ -21,6 +21,7 @@ use std::rc::Rc;
 use itertools::{Itertools, izip};
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_rules::component::StateId;
 use paramcheck_rewriting_rules::quantified_interaction::Region;
 use paramcheck_rewriting_rules::rule::{PredicateId, Rule, RuleId};
@@ -32,12 +33,14 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::structure::Signature;
 
 mod balanced;
+mod counted;
 mod drawn;
 mod sizes;
 #[cfg(test)]
 mod tests;
 
 pub use balanced::balanced_tree;
+pub use counted::Counter;
 pub use drawn::Grammar;
 use sizes::{SizeSet, Sizes};
 
@@ -77,6 +80,9 @@ pub fn trees_with_counts<'a>(
     }
     Ok(Trees::new(system, quotas))
 }
+
+/// The number of attempts to [draw](Trees::draw) a tree, before the first one is taken.
+const MAX_DRAWS: usize = 10;
 
 /// The greatest size among the [`small_instances`].
 pub const MAX_SMALL_SIZE: usize = 64;
@@ -164,6 +170,8 @@ pub struct Trees<'a> {
     /// The predicates that some `within` names.
     bounds: FxHashSet<PredicateId>,
     is_started: bool,
+    /// If present, each node begins with a random choice instead of the first.
+    random: Option<Random>,
 }
 
 #[derive(Clone, Debug)]
@@ -239,6 +247,7 @@ impl<'a> Trees<'a> {
             met: FxHashMap::default(),
             bounds: bounds(system),
             is_started: false,
+            random: None,
         }
     }
 
@@ -255,6 +264,21 @@ impl<'a> Trees<'a> {
     /// The budget was exhausted before it was found: there may be more.
     pub fn next_within(&mut self, budget: &Budget) -> Result<Option<RewritingTree>, Stop> {
         self.advance(&mut budget.pace())
+    }
+
+    /// Draws one of the trees, unless there is none. Each node gets a random rule among those that can still meet the sizes.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn draw(mut self, random: &mut Random, budget: &Budget) -> Result<Option<RewritingTree>, Stop> {
+        // After an idle round, only the later choices are tried, so a draw can fail although there is a tree.
+        for _ in 0..MAX_DRAWS {
+            let mut drawing = Trees { random: Some(Random::new(random.number())), ..self.clone() };
+            if let Some(tree) = drawing.next_within(budget)? {
+                return Ok(Some(tree));
+            }
+        }
+        self.next_within(budget)
     }
 
     fn advance<E>(&mut self, step: &mut impl FnMut() -> Result<(), E>) -> Result<Option<RewritingTree>, E> {
@@ -322,9 +346,26 @@ impl<'a> Trees<'a> {
             }
             position = choice.position + 1;
         }
-        let found = rules.iter().enumerate().skip(position).find(|(_, rule)| self.fits(frame, **rule));
+        let mut fitting =
+            rules.iter().enumerate().skip(position).filter(|(_, rule)| self.fits(frame, **rule));
+        if frame.choice.is_none() && self.random.is_some() {
+            let all = fitting.map(|(position, rule)| (position, *rule)).collect_vec();
+            return self.choose_randomly(top, &all);
+        }
+
+        let found = fitting.next();
         let Some((position, &rule)) = found else { return false };
         let initial = vec![0; system.rules[rule].instance_atoms().count()];
+        self.frames[top].choice = Some(Choice { position, rule, initial });
+        true
+    }
+
+    /// Gives the topmost frame one of the `fitting` rules, each with its position, and random initial states.
+    fn choose_randomly(&mut self, top: usize, fitting: &[(usize, RuleId)]) -> bool {
+        let Some(random) = &mut self.random else { unreachable!("a tree is being drawn") };
+        let Some(&(position, rule)) = random.choose(fitting) else { return false };
+        let atoms = self.system.rules[rule].instance_atoms();
+        let initial = atoms.map(|atom| random.below(atom.initial.len() as u64) as usize).collect();
         self.frames[top].choice = Some(Choice { position, rule, initial });
         true
     }

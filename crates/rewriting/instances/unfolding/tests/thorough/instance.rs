@@ -8,7 +8,7 @@ use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_test_support::{case, random, system};
 use paramcheck_rewriting_unfolding::enumerate::{
-    Grammar, smallest_size, smallest_tree, trees, trees_with_counts,
+    Counter, Grammar, smallest_size, smallest_tree, trees, trees_with_counts,
 };
 use paramcheck_rewriting_unfolding::term::{parse_term, print_term};
 use paramcheck_rewriting_unfolding::unfold::{check_tree, unfold};
@@ -163,6 +163,36 @@ fn the_trees_with_given_counts_are_those_of_their_size_that_have_them() {
         }
     }
     assert_enough!(compared >= 200, "only {compared} comparisons");
+}
+
+#[test]
+fn trees_are_counted_and_drawn_as_they_are_listed() {
+    let budget = &Budget::unlimited();
+    let mut counted = 0;
+    let mut varied = 0;
+    for (seed, size) in seeds(100, 300).cartesian_product(1..=5) {
+        let Some((text, system)) = random::system(seed) else { continue };
+        let all = trees(&system, size).take(200).collect_vec();
+        if all.len() == 200 {
+            continue;
+        }
+
+        let random = &mut Random::new(seed);
+        let drawn = [(); 4].map(|()| trees(&system, size).draw(random, budget).unwrap());
+        for tree in &drawn {
+            assert!(tree.as_ref().map_or(all.is_empty(), |tree| all.contains(tree)), "seed {seed}:\n{text}");
+        }
+        varied += usize::from(!drawn.iter().all_equal());
+
+        let Some(mut counter) = Counter::new(&system, None) else { continue };
+        assert_eq!(counter.trees(size, budget), Ok(all.len().into()), "seed {seed}:\n{text}");
+        for (wanted, expected) in all.iter().counts_by(|tree| counts(&system, tree)) {
+            let count = Counter::new(&system, Some(&wanted)).unwrap().trees(size, budget);
+            assert_eq!(count, Ok(expected.into()), "seed {seed}:\n{text}");
+            counted += 1;
+        }
+    }
+    assert_enough!(counted >= 100 && varied >= 30, "{counted} counts, {varied} varied draws");
 }
 
 #[test]
