@@ -17,12 +17,14 @@ use paramcheck_text::source::SourceFile;
 /// The number of fixed seeds on which the symbolic engines run too.
 const SYMBOLIC_SEEDS: u64 = 25;
 /// The kinds of comparisons of which each generator must cause at least three.
-const COMMON: [&str; 9] = [
+const COMMON: [&str; 11] = [
     "reference proved",
     "reference violated",
     "explicit proved",
     "explicit violated",
     "unreduced",
+    "novelty proved",
+    "novelty violated",
     "bdd proved",
     "bdd violated",
     "compositional",

@@ -92,6 +92,7 @@ impl Tally {
             return;
         }
 
+        comparison.novelty();
         comparison.bounded("explicit", limited_states());
         comparison.random_runs();
         match symbolic {
@@ -243,6 +244,12 @@ impl Comparison<'_> {
             if result.verdict() == Verdict::Proved && crate::symbolic::method(&result).contains("symmetry") {
                 self.tally.add("symmetry");
             }
+        }
+    }
+
+    fn novelty(&mut self) {
+        for (id, result) in self.results("explicit", &Options { is_by_novelty: true, ..limited_states() }) {
+            self.agree("novelty", id, &result);
         }
     }
 

@@ -9,6 +9,7 @@ use paramcheck_explicit::labeled::{Labeled, Strength};
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::monitor::Avoids;
 use paramcheck_explicit::product::Product;
+use paramcheck_explicit::result::Traversal;
 use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_explicit::system::{Packed, StateGoal};
 use paramcheck_reference::alphabet::Alphabet;
@@ -68,6 +69,9 @@ pub fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
     let goals = || [StateGoal::new(move |state: &Packed, _| Some(is_goal(state)))];
 
     assert_eq!(breadth_first(system, &[], &Limits { threads: 2, ..limits }).states, graph.states.len());
+    let by_novelty = Limits { traversal: Traversal::Novelty { seed: 0 }, ..limits };
+    assert_eq!(breadth_first(system, &[], &by_novelty).states, graph.states.len());
+    assert!(breadth_first(system, &goals(), &by_novelty).goals[0].run.is_some());
     let counts = simulate(2, 2, |cluster| {
         let budget = Budget::unlimited();
         breadth_first(system, &[], &Limits { job: Some(Job::of(cluster)), ..Limits::new(&budget) }).states

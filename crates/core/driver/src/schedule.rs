@@ -50,6 +50,8 @@ pub fn take_turns<M: Copy, T, E>(
 pub enum Method {
     /// Explicit search. Its unit of work is a state of a small system.
     Explicit,
+    /// The same engine, but it expands the states with a new combination of values first.
+    Novelty,
     /// Random runs.
     Random,
     /// Binary decision diagrams.
@@ -73,7 +75,7 @@ impl Method {
     /// Returns the value of `--engine`.
     pub const fn name(self) -> &'static str {
         match self {
-            Method::Explicit => "explicit",
+            Method::Explicit | Method::Novelty => "explicit",
             Method::Random => "random",
             Method::Diagrams => "bdd",
             Method::Ic3 => "ic3",
@@ -91,9 +93,11 @@ impl Turn<Method> {
     pub fn options<'a>(self, options: &Options<'a>, agents: usize) -> Options<'a> {
         let Some(work) = self.work else { return *options };
         match self.method {
-            Method::Explicit => {
-                Options { max_states: Some(states_per_turn(work as usize, agents)), ..*options }
-            }
+            Method::Explicit | Method::Novelty => Options {
+                max_states: Some(states_per_turn(work as usize, agents)),
+                is_by_novelty: self.method == Method::Novelty,
+                ..*options
+            },
             Method::Diagrams => {
                 Options { max_work: Some(work.max(WORK_PER_AGENT * agents as u64)), ..*options }
             }

@@ -31,6 +31,9 @@ pub struct Options<'a> {
     /// Whether another engine has proved that no runtime error is reachable, so that explicit search need not.
     #[doc(hidden)]
     pub is_fault_free: bool,
+    /// Whether explicit search expands the states with a new combination of values first, instead of the nearest ones.
+    #[doc(hidden)]
+    pub is_by_novelty: bool,
     /// The number of random runs to examine instead of the whole state space.
     pub simulate: Option<u64>,
     /// The seed for random runs, and for the samples of the provers.
@@ -76,6 +79,7 @@ impl Default for Options<'_> {
             bit_order: None,
             max_steps: None,
             is_fault_free: false,
+            is_by_novelty: false,
             simulate: None,
             seed: 0,
             threads: 1,

@@ -2,6 +2,7 @@
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::cluster::Job;
+use paramcheck_explicit::result::Traversal;
 use paramcheck_interface::Options;
 
 use crate::{Declined, Finite, Limits, Space};
@@ -20,6 +21,11 @@ pub(crate) fn limits<'a>(model: &dyn Finite, options: &Options<'a>, budget: &'a 
         depth: options.max_steps,
         memory,
         job,
+        traversal: if options.is_by_novelty {
+            Traversal::Novelty { seed: options.seed }
+        } else {
+            Traversal::BreadthFirst
+        },
         ..Limits::new(budget)
     }
 }

@@ -31,6 +31,7 @@ mod tests;
 mod visited;
 
 pub use erased::{Found, Reached, breadth_first};
-pub(crate) use erased::{Source, VIOLATION, Worker, search};
+pub(crate) use erased::{Source, Store, Traversed, VIOLATION, Worker, search};
 pub use exploration::{End, Exploration, GoalFound, Step};
+pub(crate) use exploration::{WORK_PER_CHECK, are_reached, is_undecided};
 pub use levels::{WORTH_SHARING, explore};

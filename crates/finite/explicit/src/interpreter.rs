@@ -35,6 +35,7 @@ use paramcheck_program::goal::StateCondition;
 use pruning::Pruning;
 use unrolled::Unrolled;
 
+use crate::novelty::Feature;
 use crate::pack::{Condition, Cubes, FieldId, Layout, Value, ValueSet};
 use crate::system::{
     Action, Expanded, FaultId, Halt, Hints, Packed, State as _, StateGoal, TransitionSystem,
@@ -399,6 +400,10 @@ impl TransitionSystem for Interpreter {
         self.expand(from, scratch, &mut |action, target| {
             target.map_or(ControlFlow::Continue(()), |target| each(action, target))
         })
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.layout.features(words, features);
     }
 
     fn hints(&self) -> Hints {

@@ -11,6 +11,7 @@ use paramcheck_temporal::system::Fairness;
 pub use paramcheck_temporal::system::Kind as AtomKind;
 use rustc_hash::FxBuildHasher;
 
+use crate::novelty::Feature;
 use crate::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 
 /// The fairness that a unit gets.
@@ -97,6 +98,7 @@ pub(crate) struct FairUnit {
 pub(crate) trait AnyLabeled: Sync {
     fn any_initial(&self, each: &mut dyn FnMut(&[u64]));
     fn any_hints(&self) -> Hints;
+    fn any_features(&self, words: &[u64], features: &mut Vec<Feature>);
     fn stepper(&self) -> Box<dyn Stepper + Send + '_>;
 }
 
@@ -114,6 +116,10 @@ impl<T: Labeled> AnyLabeled for T {
         }
         // Once a large block is freed, glibc keeps blocks of that size on the heap, which growing tables fragment.
         states.shrink_to(1);
+    }
+
+    fn any_features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.features(words, features);
     }
 
     fn any_hints(&self) -> Hints {

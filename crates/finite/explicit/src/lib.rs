@@ -8,6 +8,7 @@
 //! | to find | call |
 //! | --- | --- |
 //! | state counts, shortest traces; on several threads or a [`cluster`] | [`breadth_first`](breadth_first::breadth_first) |
+//! | a deep counterexample among too many states | the same, with a [`Traversal`](result::Traversal) by [`novelty`] |
 //! | a path to a distant goal, guided by an estimate | [`best_first`](best_first::best_first) |
 //! | a shortest violation of a [`Monitor`](monitor::Monitor), also in bounded runs | [`bad_prefix`](safety::bad_prefix) |
 //! | a fair cycle that a monitor accepts | [`fair_cycle`](fair::fair_cycle) |
@@ -35,6 +36,7 @@ mod lasso;
 pub mod lift;
 pub mod ltl;
 pub mod monitor;
+pub mod novelty;
 pub mod pack;
 pub mod product;
 mod random;

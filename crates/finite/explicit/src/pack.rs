@@ -18,6 +18,7 @@ use paramcheck_base::define_index;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
 
+use crate::novelty::Feature;
 use crate::system::{Packed, State};
 
 define_index! {
@@ -337,6 +338,18 @@ impl Layout {
         }
         for field in &self.varying {
             values[field.index()] = self.value(words, *field);
+        }
+    }
+
+    /// Appends the features of a state. A field with two values counts as a Boolean.
+    pub fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        for id in &self.varying {
+            let field = self.fields[*id];
+            match field.read(words) {
+                value if field.bits > 1 => features.push(Feature::Value { slot: id.index(), value }),
+                0 => {}
+                _ => features.push(Feature::member(id.index(), &[])),
+            }
         }
     }
 

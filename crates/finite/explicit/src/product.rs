@@ -14,6 +14,7 @@ use rustc_hash::FxHashSet;
 
 use crate::labeled::{AnyLabeled, AtomKind, FairUnit, Labeled, Stepper, Strength};
 use crate::monitor::{Marks, Monitor};
+use crate::novelty::Feature;
 use crate::result::Run;
 use crate::system::{Action, Halt, Hints, Packed, State};
 use crate::units::{Assumption, IN_WORD, IS_EDGE, Label, Summary, value};
@@ -142,6 +143,14 @@ impl<'a> Product<'a> {
             *word &= !low_bits(self.field_bits());
         }
         state
+    }
+
+    /// Appends the features of a pair: those of the system's state, and the monitor's state.
+    pub(crate) fn pair_features(&self, pair: &[u64], features: &mut Vec<Feature>) {
+        self.system.any_features(self.state(pair).words(), features);
+        if self.monitor_bits > 0 {
+            features.push(Feature::Value { slot: usize::MAX, value: self.at(pair).into() });
+        }
     }
 
     /// The monitor's state in a pair.

@@ -6,6 +6,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_temporal::system::End;
 
 use crate::cluster::Job;
+use crate::novelty::NoveltySearch;
 use crate::system::{Action, FaultId, Packed};
 
 /// The resources of a search.
@@ -23,6 +24,8 @@ pub struct Limits<'a> {
     /// The cluster that shares a breadth-first search. The job's name must determine the system and the property.
     /// Each process searches for cycles by itself.
     pub job: Option<Job<'a>>,
+    /// The order in which the reachable states are searched, unless there is a `depth` or a `job`.
+    pub traversal: Traversal<'a>,
     /// The order in which cycles and closed sets are searched.
     pub order: Order,
     /// Whether the states in the report of [`ltl`](crate::ltl::ltl) include the *frontier*: the targets of steps that
@@ -43,6 +46,7 @@ impl<'a> Limits<'a> {
             memory: None,
             depth: None,
             job: None,
+            traversal: Traversal::BreadthFirst,
             order: Order::DepthFirst,
             counts_frontier: false,
             prefers_faults: false,
@@ -50,11 +54,31 @@ impl<'a> Limits<'a> {
         }
     }
 
+    /// Whether the reachable states are searched by their distance.
+    pub fn is_breadth_first(&self) -> bool {
+        matches!(self.traversal, Traversal::BreadthFirst)
+    }
+
     /// Returns the limits for one of several searches. `name` distinguishes it on a cluster; see [`Job::part`].
     #[must_use]
     pub fn part(&self, name: impl std::hash::Hash) -> Self {
         Limits { job: self.job.map(|job| job.part(name)), ..*self }
     }
+}
+
+/// The order in which the reachable states are searched.
+#[derive(Clone, Copy, Debug)]
+pub enum Traversal<'a> {
+    /// By their distance, which gives shortest counterexamples.
+    BreadthFirst,
+    /// By their [novelty](crate::novelty), on one thread. The result has no distances, and counts only the first state in
+    /// which a goal holds for certain.
+    Novelty {
+        /// The seed for the order among equally novel states.
+        seed: u64,
+    },
+    /// The same, as the continuation of an earlier search.
+    Resumed(&'a NoveltySearch),
 }
 
 /// The order in which cycles and closed sets are searched.

@@ -12,6 +12,7 @@ use rustc_hash::FxHashSet;
 
 use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
 use crate::distinct::distinct;
+use crate::novelty::Feature;
 use crate::product::{Cursor, Product};
 use crate::result::{Fault, Incomplete, Limits, Report, Run, SearchResult};
 use crate::system::{Action, Expanded, Hints, Packed, State, StateGoal};
@@ -111,6 +112,10 @@ impl Source for FreeRepeats<&Product<'_>> {
     fn worker(&self) -> Box<dyn Worker + Send + '_> {
         Box::new(FreeRepeats(self.0.cursor()))
     }
+
+    fn features(&self, pair: &[u64], features: &mut Vec<Feature>) {
+        self.0.pair_features(pair, features);
+    }
 }
 
 impl Worker for FreeRepeats<Cursor<'_>> {
@@ -162,9 +167,17 @@ impl Source for Product<'_> {
     fn worker(&self) -> Box<dyn Worker + Send + '_> {
         Box::new(self.cursor())
     }
+
+    fn features(&self, pair: &[u64], features: &mut Vec<Feature>) {
+        self.pair_features(pair, features);
+    }
 }
 
 impl Worker for Cursor<'_> {
+    fn is_violation(&mut self, pair: &[u64]) -> bool {
+        self.enter(pair) && self.is_violated(pair)
+    }
+
     fn successors(
         &mut self,
         from: &[u64],

@@ -8,6 +8,7 @@ use paramcheck_temporal::letter::Letter;
 use rustc_hash::FxBuildHasher;
 
 use crate::labeled::{AtomKind, Labeled, Step, Strength};
+use crate::novelty::Feature;
 use crate::result::Limits;
 use crate::state::hash;
 use crate::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
@@ -110,6 +111,10 @@ impl<T: Labeled> TransitionSystem for Stored<'_, T> {
                 flow = each(step.action, target.clone());
             }
         })
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.system.features(words, features);
     }
 
     fn hints(&self) -> Hints {

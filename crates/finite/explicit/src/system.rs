@@ -7,6 +7,7 @@ use std::ops::ControlFlow;
 
 use paramcheck_base::limits::Stop;
 
+use crate::novelty::Feature;
 pub use crate::state::{Packed, State, Wide};
 
 /// The number of an action. The language chooses it; `Action::MAX` is reserved.
@@ -119,6 +120,13 @@ pub trait TransitionSystem: Sync {
     /// The result of [`TransitionSystem::successors`], for when the successors themselves are not needed.
     fn count(&self, from: &Self::State, scratch: &mut Self::Scratch) -> Expanded {
         self.successors(from, None, scratch, &mut |_, _| ControlFlow::Continue(()))
+    }
+
+    /// Appends the features of the state with these `words`, for a search by [novelty](crate::novelty). They affect only its
+    /// order. By default, each byte counts as a slot.
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        let bytes = words.iter().flat_map(|word| word.to_le_bytes());
+        features.extend(bytes.enumerate().map(|(slot, value)| Feature::Value { slot, value: value.into() }));
     }
 
     /// A superset of the predecessors of a state, if that is cheap to compute. It only speeds up traces.

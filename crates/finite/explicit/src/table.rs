@@ -26,7 +26,7 @@ const MIN_SLOTS: usize = 1 << 8;
 pub(crate) const MAX_STATES: usize = u32::MAX as usize - 8;
 
 /// A set of states of one width, numbered from 0.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Table {
     /// For each state, its words and then its mark.
     rows: Vec<u64>,
@@ -44,6 +44,11 @@ impl Table {
 
     pub(crate) fn len(&self) -> usize {
         self.len
+    }
+
+    /// The number of words of a state.
+    pub(crate) fn words(&self) -> usize {
+        self.words
     }
 
     /// The numbers of all states.

@@ -25,6 +25,7 @@ pub(crate) mod clocks;
 pub(crate) mod derived;
 pub(crate) mod initial_state;
 pub(crate) mod mona;
+pub(crate) mod novelty;
 pub(crate) mod probe;
 pub mod ranking;
 pub mod recurrent_sets;

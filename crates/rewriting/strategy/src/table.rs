@@ -18,7 +18,8 @@ use crate::derivation::ProblemKind::{
     AllInvariants, Conjectures, Generalized, GivenSmt, Model, Relaxed, RelaxedRules, WithoutCounters,
 };
 use crate::methods::{
-    clauses, clocks, derived, initial_state, mona, probe, ranking, recurrent_sets, search, sets, swarm, z3,
+    clauses, clocks, derived, initial_state, mona, novelty, probe, ranking, recurrent_sets, search, sets,
+    swarm, z3,
 };
 use crate::tuning::rounds::LAST_ROUND;
 
@@ -213,7 +214,7 @@ table! {
         start: Joint(derived::given_smt),
     },
 
-    /// Takes random runs in instances of any size. Like the next row and `probe`, it waits for `search` while no initial
+    /// Takes random runs in instances of any size. Like the next two rows and `probe`, it waits for `search` while no initial
     /// state is known, or if that can search all instances.
     RandomRuns => Row {
         names: &["swarm", "swarm/random"],
@@ -223,10 +224,22 @@ table! {
         start: Shared(swarm::runs),
     },
 
-    /// Searches the instances in which a prover could not exclude a violation, and then small ones that it draws at random.
+    /// Searches instances with two or three components of a type, and those in which a prover could not exclude a violation.
+    /// It expands the states with a new combination of values first, and resumes each search in its next turn. It uses only a
+    /// third of its share unless an invariant has a counterexample to induction.
+    Novelty => Row {
+        names: &["swarm", "swarm/exhaustive", "swarm/novelty"],
+        role: Role::Search, properties: Properties::Safety, share: Some(15), first_round: 2, lag: Lag::None,
+        runs_on: &[Model, Generalized],
+        parts: &[],
+        start: Joint(novelty::start),
+    },
+
+    /// Searches for lassos: in the instances in which a prover could not exclude one, and then in small ones that it draws at
+    /// random.
     SmallInstances => Row {
         names: &["swarm", "swarm/exhaustive"],
-        role: Role::Search, properties: Properties::All, share: Some(5), first_round: 2, lag: Lag::None,
+        role: Role::Search, properties: Properties::Liveness, share: Some(5), first_round: 2, lag: Lag::None,
         runs_on: &[Model],
         parts: &[],
         start: Joint(swarm::searches),

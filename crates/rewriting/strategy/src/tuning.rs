@@ -59,6 +59,24 @@ pub(crate) mod swarm {
     pub(crate) const UNLIMITED_TURN: u64 = 8_000;
 }
 
+/// The searches by novelty.
+pub(crate) mod novelty {
+    /// An instance gets this many times the work of one on the next level.
+    pub(crate) const LEVEL_FACTOR: u64 = 3;
+    /// The searches use one of this many parts of their share, unless an invariant has a counterexample to induction.
+    pub(crate) const USUAL_PARTS: u64 = 3;
+    /// The number of levels. The last has 34 components of a type, which only a model with few states gets to.
+    pub(crate) const LEVELS: u32 = 96;
+    /// The level of the instances in which a prover could not exclude a violation.
+    pub(crate) const SUSPECT_LEVEL: u32 = 1;
+    /// The least work between two changes of the instance.
+    pub(crate) const MIN_SLICE: u64 = 40;
+    /// A slice has one of this many parts of the work that its instance has had, if that is more.
+    pub(crate) const SLICE_PARTS: u64 = 4;
+    /// The memory that all searches share, in bytes. Beyond it, the largest is given up.
+    pub(crate) const MEMORY: usize = 500 << 20;
+}
+
 /// The search for lassos that repeat at later times.
 pub(crate) mod clocks {
     /// Before the last round, it uses one of this many parts of a turn. A long timeout needs the rest.

@@ -1,7 +1,7 @@
 //! The default strategy for a concrete system: its engines take turns, with growing limits.
 //!
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
-//! small model gets a shortest counterexample.
+//! small model gets a shortest counterexample. A larger one is also searched by novelty, which gets much deeper.
 //!
 //! Each property pays for every turn that fails on it, and the properties of one model usually need the same engine. So if
 //! there are [many](MANY_PROPERTIES), the first one takes the first turns alone. A symbolic engine that proves it goes on to
@@ -24,17 +24,19 @@ use super::Report;
 use crate::schedule::{Method, Turn, take_turns};
 use crate::select::property;
 
-const TURNS: [Turn<Method>; 15] = [
+const TURNS: [Turn<Method>; 17] = [
     Turn::limited(Method::Explicit, 200_000),
     Turn::limited(Method::Random, 100_000),
     Turn::limited(Method::Diagrams, 1 << 19),
     Turn::limited(Method::Ic3, 1 << 21),
     Turn::limited(Method::Z3, 1),
+    Turn::limited(Method::Novelty, 200_000),
     Turn::limited(Method::Explicit, 8_000_000),
     Turn::limited(Method::Diagrams, 1 << 22),
     Turn::limited(Method::Ic3, 1 << 24),
     Turn::limited(Method::Z3, 3),
     Turn::limited(Method::Random, 1_000_000),
+    Turn::limited(Method::Novelty, 2_000_000),
     Turn::limited(Method::Diagrams, 1 << 25),
     Turn::limited(Method::Ic3, 1 << 26),
     Turn::full(Method::Explicit),
@@ -87,6 +89,8 @@ fn reason(decided: &Decided) -> Option<Reason> {
 struct Task {
     id: PropertyId,
     is_about_faults: bool,
+    /// Whether it is an invariant or an error. A search by novelty does not help with the others.
+    is_about_states: bool,
     result: Option<Decided>,
     /// The latest turn of each engine.
     attempts: Vec<EngineRun>,
@@ -102,6 +106,7 @@ impl Task {
         Task {
             id,
             is_about_faults,
+            is_about_states: true,
             result: None,
             attempts: Vec::new(),
             elapsed: Duration::ZERO,
@@ -113,7 +118,8 @@ impl Task {
     /// Whether `turn` may still give it a verdict.
     fn needs(&self, turn: Turn<Method>) -> bool {
         let covers = |early: &Turn<Method>| early.method == turn.method && early.work >= turn.work;
-        self.is_open() && !self.early_turns.iter().any(covers)
+        let applies = self.is_about_states || turn.method != Method::Novelty;
+        applies && self.is_open() && !self.early_turns.iter().any(covers)
     }
 
     fn is_open(&self) -> bool {
@@ -147,7 +153,10 @@ impl Task {
         if let Ok(result) = &mut new {
             self.elapsed += result.elapsed;
             result.elapsed = self.elapsed;
-            if !matches!(why, Some(Reason::TimeLimit | Reason::Interrupted | Reason::Unsupported)) {
+            // A search by novelty has the name of explicit search, whose own limit says more.
+            let is_stopped =
+                matches!(why, Some(Reason::TimeLimit | Reason::Interrupted | Reason::Unsupported));
+            if !is_stopped && method != Method::Novelty {
                 self.attempts.retain(|earlier| result.engines.iter().all(|run| run.engine != earlier.engine));
                 for mut run in result.engines.iter().cloned() {
                     // The limit of a turn is neither the user's nor the default.
@@ -164,7 +173,9 @@ impl Task {
         let replaces_result = match why {
             None => self.result.as_ref().is_none_or(|known| reason(known).is_some()),
             // These reasons close the task, which a mere sample of the runs must not do.
-            Some(Reason::RuntimeError | Reason::Bounded) => self.is_open() && method != Method::Random,
+            Some(Reason::RuntimeError | Reason::Bounded) => {
+                self.is_open() && !matches!(method, Method::Random | Method::Novelty)
+            }
             // If another engine gives up, the task must stay open for the next one.
             Some(_) => self.is_open() && method == Method::Explicit,
         };
@@ -211,7 +222,8 @@ pub(super) fn decide(
             table = &COMPARISON_TURNS;
         }
         let is_about_faults = property.inclusion == Inclusion::IfViolated;
-        tasks.push(Task::new(id, is_about_faults));
+        let is_about_states = matches!(property.kind, Kind::Error | Kind::Invariant);
+        tasks.push(Task { is_about_states, ..Task::new(id, is_about_faults) });
     }
 
     let take = |turn: Turn<Method>, ids: &[PropertyId], report: Report<'_>| {
@@ -234,6 +246,8 @@ pub(super) fn decide(
             Method::Z3 => has_z3 && !is_supported,
             // Without another engine to alternate with, a limited turn would only repeat a part of the full one.
             Method::Explicit => is_supported || has_z3 || turn.work.is_none(),
+            // Bounded runs are searched by their length.
+            Method::Novelty => options.max_steps.is_none(),
             _ => is_supported,
         };
         let is_some_ahead = tasks.iter().any(|task| task.is_open() && !task.needs(turn));

@@ -97,6 +97,9 @@ pub(super) fn decide(
             None => searches.fault_finding(brief)?,
         };
         searches.space.review(*id, &mut finding, budget);
+        if options.is_by_novelty && finding.violation().is_some() {
+            finding.remarks.push("a shorter counterexample may exist".to_owned());
+        }
         ordered.push(finding);
     }
     Ok(ordered)

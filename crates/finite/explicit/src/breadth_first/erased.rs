@@ -10,7 +10,8 @@ use paramcheck_base::limits::Stop;
 
 use super::exploration::{End, Exploration};
 use super::levels::explore;
-use crate::result::{Fault, Incomplete, Limits, Run, run_along};
+use crate::novelty::{Feature, NoveltySearch};
+use crate::result::{Fault, Incomplete, Limits, Run, Traversal, run_along};
 use crate::system::{
     Action, Expanded, FaultId, Halt, Hints, Packed, Role, State, StateGoal, TransitionSystem,
 };
@@ -55,7 +56,21 @@ impl Reached {
     }
 }
 
-trait Store: Send + Sync {
+/// The result of a search in any order, before its goals for halts are interpreted.
+pub(crate) struct Traversed {
+    pub(crate) end: End,
+    pub(crate) goals: Vec<Found>,
+    /// Whether a limit has prevented the run to a goal that was reached.
+    pub(crate) is_trace_lost: bool,
+    pub(crate) states: usize,
+    pub(crate) transitions: u64,
+    pub(crate) dead: u64,
+    pub(crate) depth: usize,
+    pub(crate) store: Box<dyn Store>,
+}
+
+/// The states that a search has found.
+pub(crate) trait Store: Send + Sync {
     fn states(&self) -> Box<dyn Iterator<Item = &[u64]> + '_>;
 }
 
@@ -67,6 +82,8 @@ impl<S: State> Store for Exploration<S> {
 
 /// Explores `system` breadth first, and evaluates the goals in every state. The search ends after the level in which
 /// the last required goal is reached, or cannot be decided. Without such goals it is exhaustive.
+///
+/// [`Limits::traversal`] can choose another order.
 pub fn breadth_first<T: TransitionSystem>(
     system: &T,
     goals: &[StateGoal<'_, T::State>],
@@ -81,6 +98,7 @@ pub(crate) trait Source: Sync {
     fn initial(&self) -> Vec<Packed>;
     fn hints(&self) -> Hints;
     fn worker(&self) -> Box<dyn Worker + Send + '_>;
+    fn features(&self, state: &[u64], features: &mut Vec<Feature>);
     fn possible_predecessors(&self, _state: &[u64]) -> Option<Vec<Packed>> {
         None
     }
@@ -91,6 +109,10 @@ pub(crate) trait Worker {
     fn successors(&mut self, from: &[u64], last: Option<Action>, each: &mut Each<'_>) -> Expanded;
     fn count(&mut self, from: &[u64]) -> Expanded {
         self.successors(from, None, &mut |_, _| ControlFlow::Continue(()))
+    }
+    /// Whether the expansion of a state would end in [`VIOLATION`].
+    fn is_violation(&mut self, _state: &[u64]) -> bool {
+        false
     }
 }
 
@@ -113,6 +135,10 @@ impl<T: TransitionSystem> Source for Language<'_, T> {
 
     fn worker(&self) -> Box<dyn Worker + Send + '_> {
         Box::new((self.0, T::Scratch::default()))
+    }
+
+    fn features(&self, state: &[u64], features: &mut Vec<Feature>) {
+        self.0.features(state, features);
     }
 
     fn possible_predecessors(&self, state: &[u64]) -> Option<Vec<Packed>> {
@@ -186,6 +212,9 @@ impl<'a, S: State> TransitionSystem for Narrow<'a, S> {
 /// The fault by which a product reports that its monitor has accepted.
 pub(crate) const VIOLATION: Halt = Halt::Fault(None, FaultId(u32::MAX));
 
+/// The number of goals that [`search`] adds.
+const HALT_GOALS: usize = 6;
+
 /// [`breadth_first`] on a trait object.
 pub(crate) fn search(
     source: &dyn Source,
@@ -202,21 +231,32 @@ pub(crate) fn search(
         // A system may have its own share of the memory, of which the budget knows nothing.
         StateGoal::of_halt(|halt| halt == Halt::Stopped(Stop::Memory)).counted(),
     ]);
+
     let hints = source.hints();
-    crate::with_width!(hints.words, S => search_as::<S>(&Narrow { source, hints, state: PhantomData }, &goals, limits))
+    let needs_levels = limits.depth.is_some() || limits.job.is_some();
+    let traversed = match limits.traversal {
+        Traversal::Novelty { seed } if !needs_levels => {
+            NoveltySearch::new(seed).resume(source, &goals, limits)
+        }
+        Traversal::Resumed(search) if !needs_levels => search.resume(source, &goals, limits),
+        _ => crate::with_width!(hints.words, S => {
+            search_as::<S>(&Narrow { source, hints, state: PhantomData }, &goals, limits)
+        }),
+    };
+    interpreted(source, traversed, limits)
 }
 
 fn search_as<S: State + 'static>(
     system: &Narrow<'_, S>,
     goals: &[StateGoal<'_, Packed>],
     limits: &Limits<'_>,
-) -> Reached {
-    let Limits { threads, budget, .. } = *limits;
+) -> Traversed {
+    let threads = limits.threads;
     let widen = |state: &S| Packed::from_words(system.words(state));
     let narrow: Vec<StateGoal<'_, S>> = goals.iter().map(|goal| goal.through(widen)).collect();
     let found = explore(system, &narrow, limits);
 
-    let own_goals = goals.len() - 6;
+    let own_goals = goals.len() - HALT_GOALS;
     let mut is_trace_lost = false;
     let mut results: Vec<Found> = Vec::new();
     for (number, (goal, result)) in goals.iter().zip(&found.goals).enumerate() {
@@ -230,8 +270,25 @@ fn search_as<S: State + 'static>(
         results.push(Found { count: result.count, undecided: result.undecided, run });
     }
 
+    Traversed {
+        end: found.end,
+        goals: results,
+        is_trace_lost,
+        states: found.states(),
+        transitions: found.transitions,
+        dead: found.dead,
+        depth: found.depth(),
+        store: Box::new(found),
+    }
+}
+
+/// Turns the goals for halts into the faults of a search, and the reason why it is incomplete.
+fn interpreted(source: &dyn Source, found: Traversed, limits: &Limits<'_>) -> Reached {
+    let budget = limits.budget;
+    let Traversed { end, goals: mut results, mut is_trace_lost, states, transitions, dead, depth, store } =
+        found;
     let Ok([in_state, in_step, steps, room, stopped, memory]) =
-        <[Found; 6]>::try_from(results.split_off(own_goals))
+        <[Found; HALT_GOALS]>::try_from(results.split_off(results.len() - HALT_GOALS))
     else {
         unreachable!("there are six goals for halts")
     };
@@ -243,7 +300,7 @@ fn search_as<S: State + 'static>(
         step_run.map(|run| (run.positions.len() + 1, run)),
     ];
     let fault = runs.into_iter().flatten().min_by_key(|(length, _)| *length).and_then(|(_, run)| {
-        let halt = system.source.worker().count(run.positions.last()?.0.words()).halt;
+        let halt = source.worker().count(run.positions.last()?.0.words()).halt;
         let Some(Halt::Fault(action, id)) = halt else {
             is_trace_lost = true;
             return None;
@@ -251,9 +308,9 @@ fn search_as<S: State + 'static>(
         Some(Fault { id, action, run })
     });
 
-    let incomplete = match found.end {
+    let incomplete = match end {
         End::Stopped(stop) => Some(stop.into()),
-        _ if is_trace_lost || stopped.count > 0 && found.end != End::Reached => {
+        _ if is_trace_lost || stopped.count > 0 && end != End::Reached => {
             let own_limit = if memory.count > 0 { Stop::Memory } else { Stop::Work };
             Some(budget.check().err().unwrap_or(own_limit).into())
         }
@@ -267,21 +324,6 @@ fn search_as<S: State + 'static>(
         }
     };
 
-    let states = found.states();
-    let depth = found.depth();
-    let words = system.hints.words;
-    let transitions = found.transitions;
-    let dead = found.dead;
-    Reached {
-        incomplete,
-        states,
-        transitions,
-        dead,
-        depth,
-        goals: results,
-        faulty,
-        fault,
-        words,
-        store: Box::new(found),
-    }
+    let words = source.hints().words;
+    Reached { incomplete, states, transitions, dead, depth, goals: results, faulty, fault, words, store }
 }

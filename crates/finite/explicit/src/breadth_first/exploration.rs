@@ -77,7 +77,7 @@ pub(super) struct Share<S> {
 const EVALUATION_FACTOR: u64 = 16;
 const MIN_EVALUATION: u64 = 1 << 20;
 /// The work between two budget checks.
-pub(super) const WORK_PER_CHECK: usize = 1 << 9;
+pub(crate) const WORK_PER_CHECK: usize = 1 << 9;
 /// The number of words of one state's successors between two budget checks: a few milliseconds.
 pub(super) const WORDS_PER_CHECK: usize = 1 << 17;
 
@@ -87,13 +87,13 @@ pub(super) fn evaluation_allowance(work: u64) -> u64 {
 }
 
 /// Whether there are required goals, and all of them are reached.
-pub(super) fn are_reached<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
+pub(crate) fn are_reached<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
     let mut required = goals.iter().zip(found).filter(|(goal, _)| goal.role == Role::Required).peekable();
     required.peek().is_some() && required.all(|(_, found)| found.first.is_some())
 }
 
 /// Whether some required goals are not reached, and each of them could not be decided in some state.
-pub(super) fn is_undecided<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
+pub(crate) fn is_undecided<S, R>(goals: &[StateGoal<'_, S>], found: &[GoalFound<R>]) -> bool {
     let all = goals.iter().zip(found);
     let mut open =
         all.filter(|(goal, found)| goal.role == Role::Required && found.first.is_none()).peekable();

@@ -19,6 +19,7 @@ use super::cache::{CachedCondition, Visit};
 use super::sorting::Sorting;
 use super::{Fired, Frame, Interpreter, Scratch};
 use crate::labeled::{AtomKind, Labeled, OnStep, Step, Strength};
+use crate::novelty::Feature;
 use crate::result::Run;
 use crate::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 
@@ -338,6 +339,10 @@ impl TransitionSystem for Runs<'_> {
             Some(target) => self.copies(target, &mut buffers.target, |copy| each(action, copy)),
             None => ControlFlow::Continue(()),
         })
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.system.features(words, features);
     }
 
     fn hints(&self) -> Hints {

@@ -8,6 +8,7 @@ use paramcheck_base::bits::ones;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
+use paramcheck_explicit::novelty::Feature;
 use paramcheck_explicit::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_temporal::letter::set;
 
@@ -312,6 +313,10 @@ impl TransitionSystem for Space<'_> {
         self.expand(state, scratch, &mut |action, target| {
             target.map_or(ControlFlow::Continue(()), |next| each(action, next.clone()))
         })
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.machine.layout.features(words, features);
     }
 
     fn hints(&self) -> Hints {

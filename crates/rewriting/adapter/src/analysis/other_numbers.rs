@@ -19,7 +19,7 @@ use crate::further::{self, Answer, Methods};
 use crate::model::RewritingModel;
 
 /// The methods that confirm a counterexample with other constants.
-const SEARCHES: [MethodId; 2] = [MethodId::Search, MethodId::Clocks];
+const SEARCHES: [MethodId; 3] = [MethodId::Search, MethodId::Novelty, MethodId::Clocks];
 
 /// The values with which a property is violated.
 pub(crate) enum OtherNumbers<'a> {
@@ -79,7 +79,7 @@ fn is_violated(
     let id = changed.find(&task.property.name)?;
 
     let mut skipped = method_names();
-    skipped.retain(|name| SEARCHES.iter().all(|search| search.name() != name));
+    skipped.retain(|name| SEARCHES.iter().all(|search| !search.row().names.contains(&name.as_str())));
     let methods = Methods::Bare(Box::new(Tuning { skipped, uses_all_time: false, ..tuning.clone() }));
     let findings = further::check(&changed, &[id], methods, budget).ok()?;
     Some(findings[0].answer == Answer::Violated)

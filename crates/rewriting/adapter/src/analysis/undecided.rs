@@ -11,6 +11,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{PropertyId, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::Pinned;
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::sizes::{MAJORITY_COUNT, types_with_thresholds};
 use paramcheck_rewriting_strategy::facts::{Facts, FailingSteps};
 use paramcheck_rewriting_strategy::task::{Obstacle, Task};
 use paramcheck_rewriting_strategy::views::Problem;
@@ -145,10 +146,11 @@ fn next_instances(
 
     let system = &model.core.system;
     let smallest = known.seen().starts.smallest_nonvacuous.unwrap_or(*problem.sizes().start());
-    let explored = task.explored.up_to_size.max(smallest.saturating_sub(1));
+    let needed = if types_with_thresholds(&model.protocol).is_empty() { 0 } else { MAJORITY_COUNT };
+    let explored = task.explored.up_to_size.max(smallest.max(needed).saturating_sub(1));
     let size = nearest_sizes(system, explored, MAX_GAP, budget).ok()?.1?;
     if !system.bounded.is_empty() || sizes::per_type(system, size + 1).is_none() {
-        return problem.next_instance(task, known).map(NextInstances::Like);
+        return problem.next_instance(task).map(NextInstances::Like);
     }
 
     // The clause engine has said what to do, and one more component hardly ever helps then.

@@ -6,6 +6,7 @@ use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Bug, Detail, Failure, Options, PropertyId};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_search::encoded::reduction;
+use paramcheck_rewriting_search::random::shrink::with_fewer_steps;
 use paramcheck_rewriting_search::starts::Starts;
 use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_search::sweep::{Observations, Query, Sweep, Totals};
@@ -123,7 +124,13 @@ impl FixedSizes<'_> {
         let mut support = Support::new(model, starts, coverage);
 
         let mut result = match (query.result.take(), &query.gap) {
-            (Some(violated), _) => counterexample::result(model, property, goal, violated?, budget)?.result,
+            (Some(violated), _) => {
+                let mut found = violated?;
+                if self.options.is_by_novelty {
+                    found = with_fewer_steps(model.subject(), goal, found, budget);
+                }
+                counterexample::result(model, property, goal, found, budget)?.result
+            }
             (None, None) => {
                 let proof = Exhaustive::new(&query, totals);
                 support.excludes_faults = proof.excludes_faults;

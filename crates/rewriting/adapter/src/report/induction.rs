@@ -262,10 +262,10 @@ pub(crate) fn explain(
 pub(crate) fn advice(diagnosis: &Diagnosis) -> &'static str {
     match diagnosis {
         Diagnosis::NotInductive(Counterexample { step: Some(_), .. }) => {
-            "add an invariant that is false in this state, and so says why no run reaches it"
+            "if no run reaches this state, add an invariant that is false in it"
         }
         Diagnosis::NotInductive(_) => {
-            "add an invariant that is false in this state; with `exists`, it can say which component can move"
+            "if no run reaches this state, add an invariant that is false in it; with `exists`, it can say which component can move"
         }
         Diagnosis::NoSmallDeadlock => {
             "name a set whose first or last member can always move, as in `error stuck = deadlock by held;`, \

@@ -19,6 +19,7 @@ mod installed;
 mod known;
 mod meaning;
 mod metamorphic;
+mod novelty;
 mod pasting;
 mod petri;
 mod rankings;

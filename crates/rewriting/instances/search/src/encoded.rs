@@ -6,7 +6,7 @@ use paramcheck_checker::Finding;
 use paramcheck_checker::Status;
 use paramcheck_checker::verifiers::Verifier;
 use paramcheck_explicit::cluster::Job;
-use paramcheck_explicit::result::Limits;
+use paramcheck_explicit::result::{Limits, Traversal};
 use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, Representation};
 use paramcheck_rewriting_protocol::property::Goal;
@@ -157,6 +157,13 @@ impl<'a> Encoded<'a> {
         if let Encoding::Commands(commands) = &self.encoding { Some(commands) } else { None }
     }
 
+    /// Makes the commands charge their choices to another `budget`, for a search that is resumed.
+    pub(crate) fn charge_to(&mut self, budget: &Budget) {
+        if let Encoding::Commands(commands) = &mut self.encoding {
+            commands.system.interpreter.budget = budget.clone();
+        }
+    }
+
     /// Whether the instance has an initial state.
     pub fn has_initial_state(&self) -> bool {
         self.system().is_none_or(|(_, system)| !system.starts().is_empty())
@@ -174,13 +181,15 @@ impl<'a> Encoded<'a> {
         reduction: Reduction,
         limits: &Limits<'_>,
     ) -> Searched<Violated> {
+        let finder = if limits.is_breadth_first() { Finder::BreadthFirst } else { Finder::Heuristic };
         if let Encoding::Net(net) = &self.encoding {
-            return net::search(net, wanted, reduction, limits);
+            return net::search(net, wanted, reduction, limits)
+                .map(|_, found| Ok(Violated { finder, ..found }));
         }
         let (instance, system) = self.system().expect("the instance is no net");
         let violations = wanted.iter().map(|wanted| wanted.violation).collect_vec();
         search(instance, system, &violations, reduction, limits)
-            .map(|_, steps| Ok(Violated::new(instance, Run::Steps(steps))))
+            .map(|_, steps| Ok(Violated { finder, ..Violated::new(instance, Run::Steps(steps)) }))
     }
 
     /// Like [`Encoded::search`], with the user's reduction. By default, a large instance is reduced by symmetry if
@@ -192,7 +201,9 @@ impl<'a> Encoded<'a> {
         limits: &Limits<'_>,
     ) -> Searched<Violated> {
         let mut reduction = reduction(options);
+        // Representatives would exchange the slots whose values make a state novel.
         if options.reduction.is_some()
+            || !limits.is_breadth_first()
             || limits.max_states <= UNREDUCED_STATES
             || !self.symmetry_pays(wanted, limits.budget)
         {
@@ -411,6 +422,11 @@ pub fn search_limits<'a>(options: &Options<'a>, net: &Net, budget: &'a Budget) -
         max_states: options.state_limit(),
         memory: options.memory.and_then(|bytes| usize::try_from(bytes).ok()),
         job: options.cluster.map(|cluster| Job::of(cluster).part(net.tree())),
+        traversal: if options.is_by_novelty {
+            Traversal::Novelty { seed: options.seed }
+        } else {
+            Traversal::BreadthFirst
+        },
         ..Limits::new(budget)
     }
 }

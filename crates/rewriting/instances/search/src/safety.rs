@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_checker::Status;
 use paramcheck_explicit::breadth_first::{Reached, breadth_first};
-use paramcheck_explicit::result::{Incomplete, Limits, Run};
+use paramcheck_explicit::result::{Incomplete, Limits, Run, Traversal};
 use paramcheck_explicit::system::{Halt, StateGoal};
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
@@ -195,7 +195,11 @@ pub(super) fn reach(
     // If the budget is exhausted here, the unreduced search reports it.
     let quotient =
         (reduction == Reduction::Symmetry).then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
-    let limits = system.share_memory(limits);
+    let mut limits = system.share_memory(limits);
+    if conditions.iter().any(|condition| matches!(condition, Err(NotBuilt::Stopped(_)))) {
+        // A search that is resumed must keep its goals, and one of them is missing only this time.
+        limits.traversal = Traversal::BreadthFirst;
+    }
     let limits = &limits.part((&system.program, conditions.iter().flatten().collect_vec()));
     let mut reached = match &quotient {
         Some(quotient) => breadth_first(quotient, &goals, &limits.part("symmetry")),

@@ -3,14 +3,14 @@
 //! With several independent types, the smallest totals never include three servers, which is where a majority first
 //! differs from all servers. So [`telling_instances`] has two components of each type and three of one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use itertools::{Itertools, izip};
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_interface::Selection;
-use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::{ExprKind, Protocol};
 use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_rules::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_rules::rule::{Rule, RuleId};
@@ -37,6 +37,9 @@ const MAX_NODES: usize = 100_000;
 /// The number of instances near a wanted size that are tested against the assumptions.
 const MAX_NEAR: usize = 100;
 
+/// The least number of components of which a majority need not be all.
+pub const MAJORITY_COUNT: usize = 3;
+
 /// A number of components for each component type.
 pub type Counts = Vec<usize>;
 
@@ -48,6 +51,29 @@ pub fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
         *count = bounded.kind.count(bounded.bound(*count) + excess);
     }
     counts
+}
+
+/// Returns the types whose number a step or an assumption refers to, as a test for a majority does.
+pub fn types_with_thresholds(protocol: &Protocol) -> BTreeSet<TypeId> {
+    let mut types = BTreeSet::new();
+    for body in protocol.bodies() {
+        body.visit(&mut |part| {
+            if let ExprKind::Size(ty) = part.kind {
+                types.insert(ty);
+            }
+        });
+    }
+
+    let parameters = protocol.parameters.variables.len();
+    for row in &protocol.parameters.assumptions {
+        if row.coefficients[..parameters].iter().any(|factor| *factor != 0) {
+            types.extend(
+                row.coefficients[parameters..].iter().positions(|factor| *factor != 0).map(TypeId::new),
+            );
+        }
+    }
+    types.retain(|ty| !protocol.architecture.is_bounded(*ty));
+    types
 }
 
 /// Whether no count exceeds its limit.

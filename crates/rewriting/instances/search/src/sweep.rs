@@ -1,6 +1,7 @@
 //! Searches instances in order of size. One pass serves several properties, and ends when all are decided.
 
 pub mod clocks;
+pub mod kept;
 mod unobserved;
 
 use std::collections::{BTreeMap, BTreeSet};

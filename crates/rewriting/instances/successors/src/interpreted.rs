@@ -6,16 +6,17 @@
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use paramcheck_base::index::IndexVec;
+use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::labeled::{self, AtomKind, Labeled, OnStep};
+use paramcheck_explicit::novelty::Feature;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{
     Action, Expanded, FaultId, Halt, Hints, Packed, State as _, TransitionSystem,
 };
 use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
-use paramcheck_rewriting_protocol::model::{ActionId, Expr};
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, Type};
 use paramcheck_rewriting_protocol::semantics::{self, Interpreter, Step};
 use paramcheck_rewriting_protocol::temporal::{Atom, Unit, action_of, is_unfair};
 use paramcheck_rewriting_rules::live::{Fairness, Strength};
@@ -239,6 +240,22 @@ impl TransitionSystem for Runs<'_> {
         self.expand(from, &mut |action, _, target| {
             target.map_or(ControlFlow::Continue(()), |target| each(action, target))
         })
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        let instance = self.instance;
+        let state: State = words[..instance.slots.len()].iter().map(|word| word.cast_signed()).collect();
+        for (id, slot) in instance.slots.enumerate() {
+            // A handle says nothing about which members two sets share.
+            if instance.has_tables(slot.variable) {
+                features
+                    .extend(instance.table(&state, id).rows().map(|row| Feature::member(id.index(), row)));
+            } else if *instance.slot_type(id) != Type::BOOL {
+                features.push(Feature::Value { slot: id.index(), value: words[id.index()] });
+            } else if state[id] != 0 {
+                features.push(Feature::member(id.index(), &[]));
+            }
+        }
     }
 
     fn hints(&self) -> Hints {

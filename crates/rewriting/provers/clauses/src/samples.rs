@@ -10,7 +10,6 @@
 pub(crate) mod algebra;
 mod instance;
 mod matching;
-mod novelty;
 
 use std::cell::RefCell;
 use std::ops::ControlFlow;

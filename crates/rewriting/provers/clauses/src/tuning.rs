@@ -140,8 +140,9 @@ pub(crate) mod walks {
 ///
 /// They spread the samples over more behaviors. Recording the triples costs time for each sample.
 pub(crate) mod novelty {
-    /// The number of samples that are kept for each feature.
-    pub(crate) const RECENT: usize = 4;
+    /// The maximum number of words of the table of triples. Clauses have few literals, so a sample with a new triple is
+    /// likely to refute a wrong candidate.
+    pub(crate) const MAX_WORDS: usize = 1 << 19;
 }
 
 /// Walks that draw a few steps of each action, instead of listing all.

@@ -1,7 +1,7 @@
 //! Searches instances that are drawn at random, beyond the reach of the search in order of size.
 //!
 //! [`runs`] takes random runs, whose sizes follow the constants of the model. They find the bugs that need a full pool or a long
-//! wait. [`searches`] explores small instances exhaustively, for the bugs that need one exact scenario, and for lassos.
+//! wait. [`searches`] explores small instances exhaustively, for lassos.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
@@ -168,7 +168,7 @@ fn search(
 }
 
 /// Returns the work of a turn, unless the method has to wait.
-fn allowance(problem: &Problem<'_>, known: &Facts<'_>, turn: &Turn<'_>) -> Result<u64, Ending> {
+pub(super) fn allowance(problem: &Problem<'_>, known: &Facts<'_>, turn: &Turn<'_>) -> Result<u64, Ending> {
     if problem.awaits_search(known, turn.is_unlimited) {
         return Err(Ending::Postponed);
     }
@@ -176,6 +176,6 @@ fn allowance(problem: &Problem<'_>, known: &Facts<'_>, turn: &Turn<'_>) -> Resul
 }
 
 /// Returns the end of a turn without a counterexample. There are always further instances to draw.
-fn ending(problem: &Problem<'_>, turn: &Turn<'_>) -> Ending {
+pub(super) fn ending(problem: &Problem<'_>, turn: &Turn<'_>) -> Ending {
     if turn.is_last() && !problem.tuning.uses_all_time { Ending::Exhausted } else { Ending::Paused }
 }

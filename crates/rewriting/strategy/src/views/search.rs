@@ -3,7 +3,9 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
+use paramcheck_base::random::Random;
 use paramcheck_checker::verifiers::Verifier;
 use paramcheck_interface::{Bug, Options, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_protocol::model::build::truth;
@@ -12,18 +14,22 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_search::encoded::{Finder, Violated, Wanted};
 use paramcheck_rewriting_search::enumeration::Enumeration;
 use paramcheck_rewriting_search::fairness::strongest;
+use paramcheck_rewriting_search::random::family::Family;
 use paramcheck_rewriting_search::random::shrink;
 use paramcheck_rewriting_search::safety::not_built;
-use paramcheck_rewriting_search::sizes::{counts_of, is_within, leaves_room, telling_instances};
+use paramcheck_rewriting_search::sizes::{
+    MAJORITY_COUNT, counts_of, is_within, leaves_room, telling_instances, types_with_thresholds,
+};
 use paramcheck_rewriting_search::starts::Starts;
 use paramcheck_rewriting_search::subject::Invalid;
 use paramcheck_rewriting_search::sweep::{Query, Sweep, Unsearched};
 use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_rewriting_unfolding::unfold::{MAX_TRANSITIONS, try_unfold};
 
-use crate::facts::{Draft, Facts};
+use crate::facts::Draft;
 use crate::table::MethodId;
 use crate::task::{Target, Task};
+use crate::tuning::novelty::LEVELS;
 use crate::turn::Ending;
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};
@@ -218,41 +224,33 @@ impl<'s> Problem<'s> {
         trees
     }
 
-    /// Returns the instance that the user should check next, by sizes per type.
-    pub fn next_instance(&self, task: &Task<'_>, known: &Facts<'_>) -> Option<RewritingTree> {
-        let protocol = self.subject.protocol;
-        let explored = task.explored.up_to_size / protocol.architecture.types.len().max(1);
-        let counts = [USUAL_COUNT, USUAL_COUNT + 1, explored + 1].into_iter();
-        let system = &protocol.architecture;
-        let raised = |tree| {
-            let bounds = system.beyond_constants(system.bounds(&tree));
-            system.with_initial_values(&system.rebounded(&tree, &bounds))
-        };
+    /// Returns the instance that the user should check next: the first of those for deep bugs that no search has finished.
+    pub fn next_instance(&self, task: &Task<'_>) -> Option<RewritingTree> {
+        let system = self.subject.architecture();
         let is_below = |tree: &RewritingTree, cleared: &RewritingTree| {
             system.strip_bounds(tree) == system.strip_bounds(cleared)
                 && is_within(&system.bounds(tree), &system.bounds(cleared))
         };
-
-        let mut trees = counts.flat_map(|count| telling_instances(protocol, count)).unique().collect_vec();
-        // Some actions need two components of a type, which the least instance lacks.
-        if trees.len() > 1 && !self.has_enabled_all_actions(&trees[0], known) {
-            trees.remove(0);
-        }
-        trees.into_iter().map(raised).find(|tree| {
+        let is_open = |tree: &RewritingTree| {
             !task.is_cleared(tree) && !task.cleared.iter().any(|cleared| is_below(tree, cleared))
-        })
-    }
+        };
 
-    /// Whether the searches have seen each action enabled with no more components than `tree` has, whatever the bounds.
-    fn has_enabled_all_actions(&self, tree: &RewritingTree, known: &Facts<'_>) -> bool {
-        let system = self.subject.architecture();
-        let types = system.types.len() - system.bounded.len();
-        let limits = counts_of(system, tree);
-        let seen = known.seen();
-        self.subject.protocol.actions.enumerate().all(|(id, action)| {
-            action.is_switched_off()
-                || seen.enabling_sizes(id).any(|counts| is_within(&counts[..types], &limits[..types]))
-        })
+        let family = Family::new(self.subject)?;
+        let random = &mut Random::new(self.tuning.seed);
+        let counted = types_with_thresholds(self.subject.protocol);
+        let mut first = None;
+        for tree in (0..LEVELS).flat_map(|level| family.telling(level as usize, random)) {
+            let bounds = system.capped(system.beyond_constants(system.bounds(&tree)));
+            let tree = system.rebounded(&tree, &bounds);
+            if is_open(&tree) {
+                let counts = counts_of(system, &tree);
+                if counted.iter().all(|ty| counts[ty.index()] >= MAJORITY_COUNT) {
+                    return Some(tree);
+                }
+                first.get_or_insert(tree);
+            }
+        }
+        first
     }
 
     /// Returns the smallest counterexample within reach, which may be the one that was `found`.

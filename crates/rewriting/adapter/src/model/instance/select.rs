@@ -138,6 +138,27 @@ impl Selected {
         vec!["--size".to_owned(), sizes]
     }
 
+    /// Like [`Selected::options`], but each bound is higher, and exceeds the constants of the model.
+    pub(crate) fn options_with_higher_bounds(&self, system: &System) -> Vec<String> {
+        let raised = |bounds: Vec<usize>| {
+            let higher =
+                system.bounded.iter().zip(bounds).map(|(it, bound)| bound + 1 + usize::from(it.is_numeric()));
+            system.capped(system.beyond_constants(higher.collect()))
+        };
+        let (mut options, bounds) = match self {
+            Selected::Bounded(bounded) => {
+                (bounded.instances.options(&bounded.system), bounded.bounds.clone())
+            }
+            Selected::One(instance) if !system.bounded.is_empty() => {
+                let term = print_term(&system.without_bounds(), &system.strip_bounds(&instance.tree));
+                (vec!["--tree".to_owned(), term], system.bounds(&instance.tree))
+            }
+            _ => return self.options(system),
+        };
+        options.extend(["--bound".to_owned(), system.bounds_text(&raised(bounds))]);
+        options
+    }
+
     /// The smallest and the largest selected size.
     pub(crate) fn sizes(&self) -> RangeInclusive<usize> {
         match self {

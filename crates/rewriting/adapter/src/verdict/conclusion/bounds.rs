@@ -45,8 +45,10 @@ pub(super) fn without_bounds(
     let mut result = withdrawn(result, unknown);
     let mut command = vec!["check".to_owned()];
     command.extend(property_options(model, premises.requested()));
-    command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
-    let hint = "raise these bounds to search further, or give them to accept the result:";
+    command.extend(
+        model.selected.iter().flat_map(|selected| selected.options_with_higher_bounds(&model.core.system)),
+    );
+    let hint = "search further; with --bound, a proof covers only the runs within the bounds:";
     result.advice.push(Advice { text: hint.to_owned(), command });
     Ok(result)
 }

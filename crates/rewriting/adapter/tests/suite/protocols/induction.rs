@@ -415,7 +415,7 @@ fn a_counterexample_to_induction_is_a_step_of_a_real_instance() {
     );
     assert_eq!(facts(found, "step"), ["answer(Node#1)"]);
     assert_eq!(facts(found, "changes"), ["Node#1.state := done"]);
-    assert!(result.advice[0].text.starts_with("add an invariant"));
+    assert!(result.advice[0].text.contains("add an invariant"));
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! The instances of a model, by their approximate sizes and their bounds.
 
-use itertools::izip;
+use itertools::{Itertools, izip};
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::{Instance, Representation};
-use paramcheck_rewriting_rules::bounds::Population;
+use paramcheck_rewriting_rules::bounds::{DEFAULT_BOUND, Population};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::enumerate::Grammar;
 use paramcheck_rewriting_unfolding::net::Net;
@@ -75,6 +75,65 @@ impl<'a> Family<'a> {
 
         let tree = system.with_bounds(components, &system.capped(raised));
         is_admitted(self.subject.protocol, &counts_of(system, &tree)).then_some(tree)
+    }
+
+    /// Returns the instances in which deep bugs tend to show. The higher the `level`, the less work they deserve.
+    ///
+    /// Level 0 has three components of one type, the fewest of the others, and numbers up to 2. Level 1 has the same with
+    /// numbers up to 3, and the smaller instances with two components. Further levels raise the numbers and the sizes.
+    pub fn telling(&self, level: usize, random: &mut Random) -> Vec<RewritingTree> {
+        let raised = |types: &[usize], count: usize, base: &[usize]| {
+            let mut counts = base.to_vec();
+            types.iter().for_each(|ty| counts[*ty] = count.max(counts[*ty]));
+            counts
+        };
+        let each_raised = |count: usize, base: &[usize]| {
+            self.growing.iter().map(|ty| raised(&[*ty], count, base)).collect_vec()
+        };
+
+        let mut trees = Vec::new();
+        for counts in each_raised(3 + level / 3, &self.least_counts) {
+            trees.extend(self.with_numbers(&counts, level, random));
+        }
+
+        // Without a type that grows, there is nothing else for the first level.
+        let earlier = if self.growing.is_empty() { Some(level) } else { level.checked_sub(1) };
+        if let Some(earlier) = earlier {
+            let few = 2 + earlier / 3;
+            let balanced = raised(&self.growing, few, &self.least_counts);
+            let mut all_counts = each_raised(few, &self.least_counts);
+            if earlier % 3 > 0 {
+                all_counts.extend(each_raised(few + 1, &balanced));
+            }
+            for counts in all_counts.into_iter().chain([balanced]) {
+                trees.extend(self.with_numbers(&counts, earlier, random));
+            }
+        }
+        trees.into_iter().unique().collect()
+    }
+
+    /// Draws an instance with about these `counts`, and with the numbers of a `level`. If the model has greater constants,
+    /// a second one leaves room beyond them.
+    fn with_numbers(&self, counts: &[usize], level: usize, random: &mut Random) -> Vec<RewritingTree> {
+        let system = self.subject.architecture();
+        let components = self.components(counts, random);
+        let defaults = system.default_bounds(Population::Of(&components));
+
+        // Each size begins with small numbers again, or the two together would soon be out of reach.
+        let extra =
+            if self.growing.is_empty() { level } else { level % 3 + (level / 3 + 1).ilog2() as usize };
+
+        let mut small = Vec::new();
+        let mut wide = Vec::new();
+        for (bounded, default) in system.bounded.iter().zip_eq(defaults) {
+            let bound = if bounded.is_numeric() { 2 + extra } else { 2 + extra / 2 };
+            let bound = bound.min(bounded.max_searched.max(2));
+            let has_constants = bounded.scale >= 2 || bounded.reach > 0 || default > DEFAULT_BOUND;
+            let room = ((bounded.scale + 1) * (1 + extra)).min(bounded.max_searched).max(bounded.reach);
+            small.push(bound);
+            wide.push(if has_constants { room.max(default).max(bound) } else { bound });
+        }
+        [small, wide].iter().filter_map(|bounds| self.with_bounds(components.clone(), bounds)).collect()
     }
 
     /// Builds the net of `tree`, unless it is too large or the budget is exhausted.

@@ -17,6 +17,7 @@ use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_explicit::interpreter::Scratch;
+use paramcheck_explicit::novelty::Feature;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
@@ -254,6 +255,10 @@ impl TransitionSystem for Quotient<'_> {
 
     fn count(&self, from: &Packed, (scratch, _): &mut Self::Scratch) -> Expanded {
         self.system.count(from, scratch)
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.system.features(words, features);
     }
 
     fn hints(&self) -> Hints {

@@ -19,6 +19,7 @@ use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
 use paramcheck_explicit::interpreter::Scratch;
+use paramcheck_explicit::novelty::Combinations;
 use paramcheck_explicit::system::{Action, Packed, State as _};
 use paramcheck_program::command::Effect;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
@@ -37,9 +38,9 @@ use paramcheck_rewriting_unfolding::unfold::unfold_within;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::matching::WitnessColumn;
-use super::novelty::Novelty;
 use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Place, bits, set_of, target};
 use crate::effort::Effort;
+use crate::tuning::novelty::MAX_WORDS;
 
 /// The maximum number of transitions of an instance's architecture.
 const MAX_TRANSITIONS: usize = 100_000;
@@ -142,7 +143,7 @@ pub(crate) struct Sampled {
     pub(super) witnesses: RefCell<FxHashMap<Place, WitnessColumn>>,
     /// The number of samples on which the clauses have been tested.
     pub(super) tested: usize,
-    novelty: Novelty,
+    novelty: Combinations,
     /// The novel samples from which no walk has begun.
     novel: Vec<SampleId>,
     /// Whether drawing initial states has kept giving new ones.
@@ -334,7 +335,7 @@ impl Sampled {
             has_abstract_samples: false,
             witnesses: RefCell::default(),
             tested: 0,
-            novelty: Novelty::new(features),
+            novelty: Combinations::new(features, MAX_WORDS),
             novel: Vec::new(),
             has_many_starts: false,
             has_many_steps: false,
@@ -537,7 +538,9 @@ impl Sampled {
             .filter(|(element, _)| abstracted_to.is_none_or(|set| set >> element & 1 == 1));
         present.for_each(|(_, column)| column[word] |= bit);
 
-        if abstracted_to.is_none() && (parent.from.is_none() || self.novelty.record(&features, &changed)) {
+        if abstracted_to.is_none()
+            && (parent.from.is_none() || self.novelty.record(&features, &changed).is_some())
+        {
             self.novel.push(id);
         }
         match abstracted_to {

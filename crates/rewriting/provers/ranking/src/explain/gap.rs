@@ -209,7 +209,7 @@ pub fn advice(monitor: &Monitor, property: &str, gap: &Gap, shown: Option<&Examp
              may fail only in large instances, or need a variable that records the wait"
         }
         (_, Some(example)) if !example.is_reachable => {
-            "add an invariant that is false in this state, and so says why no run reaches it"
+            "if no run reaches this state, add an invariant that is false in it"
         }
         (_, Some(Example { role: Role::Adds(_), .. })) => {
             "change the set after `by`, so that no step of a wait adds a member"

@@ -14,6 +14,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_explicit::breadth_first::{Step, WORTH_SHARING};
 use paramcheck_explicit::lift::lift;
+use paramcheck_explicit::novelty::Feature;
 use paramcheck_explicit::pack::{Cubes, FieldId, Layout, Value};
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use paramcheck_rewriting_rules::component::StateId;
@@ -306,6 +307,10 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
         }
         let expanded = self.fire(from, self.quantified_actions(), &mut scratch.choices, each);
         Expanded { enabled: count + expanded.enabled, ..expanded }
+    }
+
+    fn features(&self, words: &[u64], features: &mut Vec<Feature>) {
+        self.layout.features(words, features);
     }
 
     fn hints(&self) -> Hints {

@@ -196,6 +196,10 @@ fn run<S: State>(
     errors: usize,
     limits: &Limits<'_>,
 ) -> NetExploration {
+    if !limits.is_breadth_first() {
+        return run_by_novelty(system, goals, errors, limits);
+    }
+
     let found = explore(system, goals, limits);
     let threads = limits.threads;
     let reach = (0..errors).map(|number| {
@@ -213,6 +217,45 @@ fn run<S: State>(
         errors: reach.collect(),
         bits: system.layout().bits(),
         peak_bytes: found.peak_bytes,
+        families: Vec::new(),
+    }
+}
+
+/// Like [`run`], for the search by novelty, which is not compiled for each width.
+fn run_by_novelty<S: State>(
+    system: &NetSystem<'_, S>,
+    goals: &[StateGoal<'_, S>],
+    errors: usize,
+    limits: &Limits<'_>,
+) -> NetExploration {
+    let found = breadth_first(system, goals, limits);
+    let mut reach = Vec::new();
+    for goal in &found.goals[..errors] {
+        let trace = goal.run.as_ref().and_then(|run| {
+            let actions = [None].into_iter().chain(run.positions.iter().map(|(_, action)| *action));
+            let states = run.positions.iter().map(|(state, _)| S::from_words(state.words()));
+            trace_of(system, actions.zip(states).collect())
+        });
+        reach.push(ErrorReach { count: goal.count, undecided: goal.undecided, trace });
+    }
+
+    let end = match found.incomplete {
+        None if errors > 0 && reach.iter().all(|error| error.count > 0) => End::Reached,
+        None => End::Exhausted,
+        Some(Incomplete::Stopped(stop)) => End::Stopped(stop),
+        Some(Incomplete::Goal) => End::Undecided,
+        Some(_) => End::StateLimit,
+    };
+    NetExploration {
+        end,
+        states: found.states,
+        transitions: found.transitions,
+        dead: found.dead,
+        terminated: found.goals.get(errors).map_or(0, |goal| goal.count),
+        depth: found.depth,
+        errors: reach,
+        bits: system.layout().bits(),
+        peak_bytes: 0,
         families: Vec::new(),
     }
 }
