@@ -197,7 +197,12 @@ fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
         filtered.flatten_ok().collect();
     let system = ProtocolSystem::new(&instance, usize::MAX, &budget);
     let Ok(initial) = filtered else { return assert_eq!(system.err(), Some(NoSystem::InitialFault)) };
-    assert_eq!(initial_states(&interpreter).as_ref(), Some(&initial));
+
+    // The conditions determine the order in which the slots get their values.
+    let sorted = |states: &[State]| {
+        states.iter().map(|state| interpreter.canonical(state).as_slice().to_vec()).sorted().collect_vec()
+    };
+    assert_eq!(initial_states(&interpreter).as_deref().map(sorted), Some(sorted(&initial)));
 
     let ground = |error| (error, error_condition(&instance, error, &budget).unwrap());
     let pair =
