@@ -19,7 +19,8 @@ fn a_counterexample_to_induction_omits_initial_elements_and_is_wrapped() {
 
     // Only the variables that can affect the violation are shown.
     let guard = "action answer() when is_quiet &";
-    let text = output(&model.replace("action answer() when", guard), "-p fresh --max-states 500", 3);
+    let text =
+        output(&model.replace("action answer() when", guard), "-p fresh --max-states 500 --skip slices", 3);
     assert!(text.contains("e = {kind: req, n: 1}") && !text.contains("queue["), "{text}");
     assert!(text.lines().all(|line| line.chars().count() <= 110), "{text}");
 }

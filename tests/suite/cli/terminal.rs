@@ -94,12 +94,12 @@ fn a_dumb_terminal_gets_no_control_sequences() {
 
 #[test]
 fn a_counterexample_to_induction_is_shown_while_the_provers_go_on() {
-    // The property is true but has no proof, so the run lasts until it is ended.
+    // The property is true but has no proof without `slices`, so the run lasts until it is ended.
     let Pseudoterminal { controller, terminal } = pseudoterminal(80);
     let (text, _lemmas) =
         include_str!("../../../examples/variables/read-write.rws").split_once("invariant covered").unwrap();
     let model = file(&folder("interim"), "register.rws", text);
-    let arguments = [&model, "-p", "fresh", "--skip", "z3", "--time-limit", "1000"];
+    let arguments = [&model, "-p", "fresh", "--skip", "z3,slices", "--time-limit", "1000"];
     let mut child = command(&arguments).stderr(terminal).spawn_watched().unwrap();
 
     let mut lines = BufReader::new(controller).lines().map_while(Result::ok);
@@ -118,7 +118,7 @@ fn a_terminal_erases_the_diagnosis_before_the_result_repeats_it() {
     let (text, _lemmas) =
         include_str!("../../../examples/variables/read-write.rws").split_once("invariant covered").unwrap();
     let model = file(&folder("region"), "register.rws", text);
-    let arguments = [&model, "-p", "fresh", "--skip", "z3", "--time-limit", "1000"];
+    let arguments = [&model, "-p", "fresh", "--skip", "z3,slices", "--time-limit", "1000"];
     let mut child =
         command(&arguments).stdout(terminal.try_clone().unwrap()).stderr(terminal).spawn_watched().unwrap();
 

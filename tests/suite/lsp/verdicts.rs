@@ -168,7 +168,7 @@ fn an_edit_cancels_running_jobs() {
 
 #[test]
 fn a_lens_has_a_diagnosis_while_its_property_is_pending() {
-    // The property is true but has no proof. Its diagnosis comes in the first round, and all the others follow.
+    // The diagnosis comes in the first round, and the proof only after several more.
     let example = text("examples/variables/read-write.rws");
     let (model, _lemmas) = example.split_once("invariant covered").unwrap();
     let mut editor = Editor::start(&["--time-limit", "36000"]);

@@ -31,6 +31,7 @@ pub mod ranking;
 pub mod recurrent_sets;
 pub(crate) mod search;
 pub(crate) mod sets;
+pub(crate) mod slices;
 pub(crate) mod swarm;
 pub(crate) mod z3;
 

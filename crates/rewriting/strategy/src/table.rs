@@ -19,7 +19,7 @@ use crate::derivation::ProblemKind::{
 };
 use crate::methods::{
     clauses, clocks, derived, initial_state, mona, novelty, probe, ranking, recurrent_sets, search, sets,
-    swarm, z3,
+    slices, swarm, z3,
 };
 use crate::tuning::rounds::LAST_ROUND;
 
@@ -270,6 +270,16 @@ table! {
         runs_on: &[Model, Conjectures],
         parts: &[],
         start: Joint(derived::less_general),
+    },
+
+    /// Infers lemmas from the slices of counterexamples to induction, and has the clause engine prove them. Skipping `clauses`
+    /// or `clauses/inference` skips it too.
+    Slices => Row {
+        names: &["slices"],
+        role: Role::Fallback, properties: Properties::Safety, share: Some(15), first_round: 3, lag: Lag::None,
+        runs_on: &[Model, Generalized],
+        parts: &[],
+        start: Joint(slices::start),
     },
 
     /// Searches single instances with too many states to list: for the state that no set of states excludes, and with IC3.

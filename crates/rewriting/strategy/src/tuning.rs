@@ -273,3 +273,10 @@ fn with_suggestion(text: &str, reason: String) -> String {
         _ => reason,
     }
 }
+
+/// The proof of the lemmas from slices.
+pub(crate) mod slices {
+    /// The work for the table of obligations, and the further work for each of its rows.
+    pub(crate) const PROOF_WORK: u64 = 4_000;
+    pub(crate) const ROW_WORK: u64 = 500;
+}

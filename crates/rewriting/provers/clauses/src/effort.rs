@@ -12,7 +12,7 @@ use paramcheck_base::limits::{Budget, Stop};
 pub(crate) const UNITS_PER_CHECK: u64 = 1 << 14;
 
 /// A counter of work. One unit is about the test of one literal.
-pub(crate) struct Effort {
+pub struct Effort {
     /// The budget of the current turn, without its work limit.
     pub(crate) budget: Budget,
     /// The same with its work limit.
@@ -31,7 +31,8 @@ pub(crate) struct Effort {
 }
 
 impl Effort {
-    pub(crate) fn new(budget: &Budget) -> Effort {
+    /// Creates a counter whose first turn has this budget.
+    pub fn new(budget: &Budget) -> Effort {
         Effort {
             budget: budget.with_work(u64::MAX),
             turn: budget.clone(),
@@ -57,7 +58,7 @@ impl Effort {
     }
 
     /// Goes on with another budget, which also pays for the work by which the last one was exceeded.
-    pub(crate) fn begin_turn(&mut self, budget: &Budget) {
+    pub fn begin_turn(&mut self, budget: &Budget) {
         self.budget = budget.with_work(u64::MAX);
         self.turn = budget.clone();
     }
@@ -66,7 +67,7 @@ impl Effort {
     ///
     /// # Errors
     /// The turn is over.
-    pub(crate) fn pay(&self) -> Result<(), Stop> {
+    pub fn pay(&self) -> Result<(), Stop> {
         if self.is_on_credit {
             return self.budget.check();
         }
@@ -102,7 +103,7 @@ impl Effort {
     }
 
     /// Allows this much more work.
-    pub(crate) fn allow(&self, units: u64) {
+    pub fn allow(&self, units: u64) {
         self.limit.set(self.ceiling.min(self.spent.get().saturating_add(units)));
     }
 
@@ -121,7 +122,7 @@ impl Effort {
     }
 
     /// Turns the end of an allowance into `None`. An exhausted budget remains an error.
-    pub(crate) fn unless_spent<T>(&self, result: Result<T, Stop>) -> Result<Option<T>, Stop> {
+    pub fn unless_spent<T>(&self, result: Result<T, Stop>) -> Result<Option<T>, Stop> {
         match result {
             Err(Stop::Work) => self.budget.check().map(|()| None),
             other => other.map(Some),
@@ -133,18 +134,25 @@ impl Effort {
         self.limit.get().saturating_sub(self.spent.get())
     }
 
-    pub(crate) fn spent(&self) -> u64 {
+    /// Returns the work so far.
+    pub fn spent(&self) -> u64 {
         self.spent.get()
     }
 
+    /// Returns the work so far, in checks of a budget.
+    pub fn spent_checks(&self) -> u64 {
+        self.spent.get() / UNITS_PER_CHECK
+    }
+
+    /// Counts work, without checking any limit.
     #[inline]
-    pub(crate) fn count(&self, units: usize) {
+    pub fn count(&self, units: usize) {
         self.spent.set(self.spent.get() + units as u64);
     }
 
     /// Counts work, and fails with [`Stop::Work`] if the allowance is used up.
     #[inline]
-    pub(crate) fn spend(&self, units: usize) -> Result<(), Stop> {
+    pub fn spend(&self, units: usize) -> Result<(), Stop> {
         self.count(units);
         if self.spent.get() - self.checked.get() >= UNITS_PER_CHECK {
             self.checked.set(self.spent.get());

@@ -421,10 +421,26 @@ impl Claims {
         }
     }
 
+    /// Returns the positions of the properties that the caller expects an obligation to need.
+    fn likely_premises(&self, search: &Search<'_>, task: Task) -> Vec<usize> {
+        let property = self.all[task.claim].property();
+        let mut own =
+            search.likely_premises.iter().filter(|likely| Some(likely.property) == property).collect_vec();
+
+        // The cases of `fault`, and the interactions, do not have the names that the caller knows.
+        if let ObligationKind::Step(step) = self.kind(task)
+            && own.iter().any(|likely| likely.step == search.theory.steps[*step].name)
+        {
+            own.retain(|likely| likely.step == search.theory.steps[*step].name);
+        }
+        own.into_iter().flat_map(|likely| &likely.premises).copied().collect()
+    }
+
     /// Returns the premises for an obligation. Those that are least likely to fail, or to bring new obligations, are the
     /// cheapest.
     fn premises(&self, search: &Search<'_>, task: Task, obligation: &Formula) -> Vec<Premise> {
         let needed = self.support(self.roots());
+        let likely = self.likely_premises(search, task);
         let premise =
             |inference, formula: &Formula, price| Premise { inference, formula: formula.clone(), price };
         let mut premises = vec![premise(Inference::Axiom, &self.axiom, 1)];
@@ -435,6 +451,7 @@ impl Claims {
                 ObligationKind::Error(property, _) if lemma.property() == Some(*property) => 0,
                 ObligationKind::Error(property, _) if search.properties[*property].is_invariant() => continue,
                 _ if position == task.claim => 0,
+                _ if lemma.property().is_some_and(|property| likely.contains(&property)) => 1,
                 _ if lemma.property().is_some() => 2,
                 _ if needed.contains(&position) => 3,
                 _ => 4,

@@ -19,14 +19,14 @@
 mod cover;
 mod cube;
 mod defined;
-mod effort;
+pub mod effort;
 pub mod induction;
 mod journal;
 mod preimage;
 pub mod print;
 mod refute;
 mod samples;
-mod sat;
+pub mod sat;
 mod search;
 pub mod smt;
 mod strategy;
@@ -204,6 +204,19 @@ pub struct Options {
     pub uses_all_time: bool,
     /// The maximum number of threads at [`Depth::Written`]. No result depends on it.
     pub threads: usize,
+    /// The invariants that each obligation is likely to need. It assumes these before the others.
+    pub likely_premises: Vec<LikelyPremises>,
+}
+
+/// The invariants that have sufficed for one obligation in small instances.
+#[derive(Clone, Debug)]
+pub struct LikelyPremises {
+    /// The position of the property that has the obligation.
+    pub property: usize,
+    /// The name of the step.
+    pub step: String,
+    /// The positions of the invariants.
+    pub premises: Vec<usize>,
 }
 
 /// The parameters of an enabled step that count as not stuck.
@@ -227,6 +240,7 @@ impl Default for Options {
             shows_table: false,
             uses_all_time: false,
             threads: 1,
+            likely_premises: Vec::new(),
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Gates are encoded in one direction only (Plaisted and Greenbaum, Journal of Symbolic Computation, 1986).
 
-pub(crate) use batsat::Lit;
+pub use batsat::Lit;
 use batsat::{Callbacks, ClauseKind, Solver, SolverInterface, SolverOpts, lbool};
 use paramcheck_base::limits::Stop;
 
@@ -25,7 +25,7 @@ impl Callbacks for Conflicts {
 }
 
 /// An incremental solver.
-pub(crate) struct Sat {
+pub struct Sat {
     solver: Solver<Conflicts>,
     truth: Lit,
     buffer: Vec<Lit>,
@@ -33,8 +33,15 @@ pub(crate) struct Sat {
     added: usize,
 }
 
+impl Default for Sat {
+    fn default() -> Self {
+        Sat::new()
+    }
+}
+
 impl Sat {
-    pub(crate) fn new() -> Sat {
+    /// Creates a solver without clauses.
+    pub fn new() -> Sat {
         let mut solver = Solver::new(SolverOpts::default(), Conflicts(0));
         let truth = Lit::new(solver.new_var_default(), true);
         solver.add_clause_reuse(&mut vec![truth]);
@@ -46,11 +53,12 @@ impl Sat {
     }
 
     /// Returns a new variable, for which the solver tries the value `preferred` first.
-    pub(crate) fn fresh(&mut self, preferred: bool) -> Lit {
+    pub fn fresh(&mut self, preferred: bool) -> Lit {
         Lit::new(self.solver.new_var(lbool::new(preferred), true), true)
     }
 
-    pub(crate) fn add(&mut self, clause: impl IntoIterator<Item = Lit>) {
+    /// Adds a clause.
+    pub fn add(&mut self, clause: impl IntoIterator<Item = Lit>) {
         self.buffer.clear();
         self.buffer.extend(clause);
         self.added += self.buffer.len();
@@ -105,7 +113,7 @@ impl Sat {
     }
 
     /// Returns whether the clauses and `assumptions` are satisfiable, or `None` after this many conflicts.
-    pub(crate) fn solve(
+    pub fn solve(
         &mut self,
         assumptions: &[Lit],
         conflicts: usize,
@@ -120,12 +128,12 @@ impl Sat {
     }
 
     /// Whether a literal is true in the last model. One that is newer than the model is not.
-    pub(crate) fn holds(&self, literal: Lit) -> bool {
+    pub fn holds(&self, literal: Lit) -> bool {
         self.solver.get_model().get(literal.var().idx() as usize) == Some(&lbool::new(literal.sign()))
     }
 
     /// Whether the last refutation has used an assumption.
-    pub(crate) fn has_used(&self, assumption: Lit) -> bool {
+    pub fn has_used(&self, assumption: Lit) -> bool {
         self.solver.unsat_core_contains_var(assumption.var())
     }
 }

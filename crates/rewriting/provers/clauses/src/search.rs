@@ -42,7 +42,7 @@ use crate::samples::{Among, Hit, Samples};
 use crate::tuning::caution::CAUTIOUS_AFTER;
 use crate::tuning::resampling::{EXTRA_STEPS_PARTS, MAX_EXTRA_STEPS, MAX_STEPS};
 use crate::witnesses::blockers;
-use crate::{Depth, DirectEngine, Obstacle, Options, Property};
+use crate::{Depth, DirectEngine, LikelyPremises, Obstacle, Options, Property};
 
 /// The work for one bad cube, or for its part between two pauses.
 const BLOCKING_WORK: u64 = 100_000_000;
@@ -193,6 +193,7 @@ pub(crate) struct Search<'a> {
     pub(crate) properties: Vec<Property<'a>>,
     /// Their names in the log.
     pub(crate) names: Vec<&'a str>,
+    pub(crate) likely_premises: Vec<LikelyPremises>,
     /// The greatest work on one obligation that the log has reported.
     pub(crate) most_work: Cell<u64>,
     direct_engine: Box<dyn DirectEngine + 'a>,
@@ -244,6 +245,7 @@ impl<'a> Search<'a> {
             relations: Vec::new(),
             properties,
             names,
+            likely_premises: options.likely_premises.clone(),
             most_work: Cell::new(0),
             direct_engine,
             table: None,

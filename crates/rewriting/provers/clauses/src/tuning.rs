@@ -387,8 +387,6 @@ pub(crate) mod atoms {
 pub(crate) mod wide_arrays {
     /// The number of indices from which an array is *wide*, like a set of messages.
     pub(crate) const WIDE_ARITY: usize = 3;
-    /// The number of true cells of wide arrays that are examined.
-    pub(crate) const MAX_CELLS: usize = 8;
     /// The arity from which quantifiers follow the known values of a field, rather than try all its arguments.
     pub(crate) const WIDE: usize = 5;
 }

@@ -120,7 +120,8 @@ fn an_invariant_that_is_proved_meanwhile_is_not_listed() {
         + "var first, second, third: bool = false;
         action start() { first := true; } action relay() { second := first; } action end() { third := second; }
         invariant relayed = third => first;";
-    let checked = run(&text, &["fresh"], watched("search,swarm,probe,z3,relaxed,clauses/orders"), None);
+    let checked =
+        run(&text, &["fresh"], watched("search,swarm,probe,z3,relaxed,clauses/orders,slices"), None);
     let last = failing_steps(&checked.last, "fresh");
     assert_eq!(last.as_array().unwrap().iter().map(|line| &line["property"]).collect_vec(), ["fresh"]);
     assert!(failing_steps(&checked.interim, "fresh").to_string().contains("relayed"));
@@ -151,7 +152,7 @@ fn a_check_that_a_limit_ends_keeps_the_steps_and_the_state() {
 #[test]
 fn a_better_diagnosis_replaces_the_first_and_changes_no_work() {
     let text = &read("quorums/read-write-no-lemma");
-    let options = watched("search,swarm,probe,z3,relaxed,clauses/orders");
+    let options = watched("search,swarm,probe,z3,relaxed,clauses/orders,slices");
     let shown = run(text, &["fresh"], options, None);
     let state = |result| detail(result, "counterexample-to-induction").unwrap().text.clone();
     let states = shown.interim.iter().map(state).dedup().collect_vec();

@@ -28,7 +28,7 @@ pub(super) fn read(name: &str) -> String {
 
 /// Returns the result without Z3 and orders from history, which would prove some of the examples of a failure.
 fn decide(text: &str, property: &str) -> CheckResult {
-    decide_without("clauses/orders,z3", text, property)
+    decide_without("clauses/orders,z3,slices", text, property)
 }
 
 fn decide_without(methods: &str, text: &str, property: &str) -> CheckResult {

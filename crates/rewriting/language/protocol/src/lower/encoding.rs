@@ -88,6 +88,15 @@ impl Protocol {
     pub fn encoded(&self, ideal: &Expr, locals: &[Local]) -> Option<Expr> {
         condition(self, ideal, locals).ok()
     }
+
+    /// Like [`Protocol::encoded`], for the error condition of an invariant. Its witnesses need not be confined.
+    pub fn encoded_error(&self, ideal: &Expr) -> Option<Expr> {
+        if !self.has_value_sorts() {
+            return Some(ideal.clone());
+        }
+        confinement::check(self, ideal, Some(true)).ok()?;
+        Encoder::new(self, &[], ideal).expression(ideal).ok()
+    }
 }
 
 /// Encodes a safety property.

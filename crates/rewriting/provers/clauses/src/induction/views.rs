@@ -11,12 +11,12 @@ use indexmap::{IndexMap, IndexSet};
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::{Mask, NONE, TRUE};
+use paramcheck_rewriting_logic::formula::{Mask, NONE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::cover::Cover;
-use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement, set_of};
+use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement};
 use crate::defined::{alternates, definition, is_defined};
 use crate::effort::Effort;
 use crate::preimage::Scope;
@@ -25,7 +25,6 @@ use crate::samples::{Among, SampleId};
 use crate::search::Search;
 use crate::tuning::atoms::PENALTY;
 use crate::tuning::structures::MAX_EXAMINED_ELEMENTS;
-use crate::tuning::wide_arrays::{MAX_CELLS, WIDE_ARITY};
 
 /// The value of each feature.
 type View = Box<[u8]>;
@@ -166,9 +165,6 @@ impl Views {
             if cost <= max_elements {
                 let sets = elements.iter().copied().combinations(cost);
                 self.add_views(search, state, sets, false, cost..cost + max_literals, &mut candidates)?;
-            } else if cost == max_elements + 1 {
-                let sets = state.wide_sets(search, &elements, max_elements);
-                self.add_views(search, state, sets, false, cost..cost + max_literals, &mut candidates)?;
             }
             if may_derive && (PENALTY..=max_elements + PENALTY).contains(&cost) {
                 let sets = elements.iter().copied().combinations(cost - PENALTY);
@@ -212,33 +208,6 @@ impl Views {
 }
 
 impl Unwanted<'_> {
-    /// Returns sets of more than `usual` elements that a clause with few literals may be about: those of a true cell of a
-    /// wide array, alone, with one more element, or with those of a second such cell.
-    fn wide_sets(
-        self,
-        search: &Search<'_>,
-        elements: &[SortedElement],
-        usual: usize,
-    ) -> Vec<Vec<SortedElement>> {
-        let Unwanted::Sample { instance, sample } = self else { return Vec::new() };
-        let Search { theory, samples, effort, .. } = search;
-        let instance = &samples.instances[instance];
-        let components = elements.iter().filter(|named| theory.is_component(named.sort));
-
-        let cells = instance.places().filter(|&place| {
-            place.arguments().count() >= WIDE_ARITY
-                && instance.bit(theory, Literal { place, mask: TRUE }, sample, effort) != 0
-        });
-        let cells = cells.map(|place| set_of(place.arguments())).unique().take(MAX_CELLS).collect_vec();
-        let additions = components.clone().map(|named| set_of([named.element])).chain(cells.iter().copied());
-
-        let unions = cells.iter().cartesian_product(additions).map(|(cell, added)| cell | added).unique();
-        let wide =
-            unions.filter(|set| set.count_ones() as usize > usual).sorted_by_key(|set| set.count_ones());
-        wide.map(|set| components.clone().filter(|named| set >> named.element & 1 == 1).copied().collect())
-            .collect()
-    }
-
     /// Returns the elements, in the order of their sorts.
     fn elements(self, search: &Search<'_>) -> Vec<SortedElement> {
         match self {

@@ -176,6 +176,11 @@ impl<'a> ClauseProver<'a> {
         self.prover.withdraw(position, holds);
     }
 
+    /// Lets the claim at `position` be proved as before, but without a certificate of its own.
+    pub(crate) fn waive_certificate(&mut self, position: usize) {
+        self.is_wanted[position] = false;
+    }
+
     /// Whether another turn would change nothing.
     pub fn is_exhausted(&self) -> bool {
         self.prover.is_exhausted()
