@@ -49,9 +49,9 @@ impl From<Failure> for Rejection {
             Failure::Stopped(_) if cfg!(target_family = "wasm") => {
                 Some("the command line has higher limits".to_owned())
             }
-            Failure::Stopped(_) => Some(
-                "`paramcheck serve` accepts --time-limit and --memory-limit to raise the limits".to_owned(),
-            ),
+            Failure::Stopped(_) => {
+                Some("restart `paramcheck serve` with a higher --time-limit or --memory-limit".to_owned())
+            }
             Failure::Bug(_) => Some("please report this bug and attach the model".to_owned()),
         };
         Rejection::Rejection { message, help }

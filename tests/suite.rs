@@ -25,7 +25,10 @@ mod suite {
     mod differential;
     mod examples;
     mod excerpts;
+    mod itf;
     mod library;
+    #[cfg(feature = "thorough")]
+    mod logs;
     mod lsp;
     mod page;
     #[cfg(feature = "thorough")]

@@ -10,15 +10,31 @@ import functools
 import html
 import json
 import os
+import tempfile
 import warnings
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any, Literal
 
 from ._command import Error, Model, ModelError, ModelWarning
 from ._scope import describe_scope
+from ._states import Record, State, Variant, read_states
 
-__all__ = ["Error", "ModelError", "ModelWarning", "Result", "Results", "StateSpace", "check", "explore"]
+__all__ = [
+    "Error",
+    "ModelError",
+    "ModelWarning",
+    "Record",
+    "Result",
+    "Results",
+    "State",
+    "StateSpace",
+    "Variant",
+    "check",
+    "explore",
+    "simulate",
+]
 
 Verdict = Literal["proved", "violated", "unknown"]
 
@@ -69,6 +85,16 @@ class Result:
         why = self.json.get("explanation") or self._check.explanations.get(self.property, {})
         declared = [line for line in why.get("remarks", []) if line.startswith("invariant ")]
         return [invariant["summary"] for invariant in why.get("invariants", [])] + declared
+
+    @functools.cached_property
+    def states(self) -> list[State]:
+        """The states of the counterexample, with their values as Python data. Empty if there is no run."""
+        if self.trace is None or self.json["kind"] == "equivalence":
+            return []
+        with tempfile.TemporaryDirectory(prefix="paramcheck-") as folder:
+            path = Path(folder, "run.itf.json")
+            self._check.model.text("replay", ["-", f"--trace={path}"], json.dumps(self.trace))
+            return read_states(path)
 
     def chart(self) -> str | None:
         """Returns the sequence chart of the counterexample as SVG, or None if there is no run."""
@@ -186,6 +212,33 @@ def explore(
     ]
 
 
+def simulate(
+    model: str | os.PathLike[str],
+    runs: int = 1,
+    *,
+    parameters: Mapping[str, int] | None = None,
+    language: str | None = None,
+    **options: str | os.PathLike[str] | float | bool | None,
+) -> list[list[State]]:
+    """Returns random runs of one system, whether or not they violate a property.
+
+    The other arguments are those of `check`. Useful options are `size`, `max_steps` and `seed`.
+
+    Raises:
+        Error: A limit was reached before the last run.
+    """
+    loaded = Model.of(model, parameters or {}, language)
+    with tempfile.TemporaryDirectory(prefix="paramcheck-") as folder:
+        pattern = Path(folder, "{seq}.itf.json")
+        document = loaded.json("check", [*_words(options), f"--simulate={runs}", f"--trace={pattern}"])
+        _warn(loaded.warnings(document))
+        paths = [Path(folder, f"{number}.itf.json") for number in range(1, runs + 1)]
+        written = [read_states(path) for path in paths if path.exists()]
+    if len(written) < runs:
+        raise Error(f"a limit was reached after {len(written)} of {runs} runs")
+    return written
+
+
 def _protect(model: str | os.PathLike[str], options: Mapping[str, object]) -> None:
     """Rejects an option that would overwrite the model. The command cannot, because it reads a copy."""
     for name in ("certificate", "trace"):
@@ -197,7 +250,7 @@ def _protect(model: str | os.PathLike[str], options: Mapping[str, object]) -> No
 
 
 def _warn(found: Iterable[ModelWarning]) -> None:
-    """Attributes the warnings to the caller of `check` or `explore`."""
+    """Attributes the warnings to the caller of `check`, `explore` or `simulate`."""
     for warning in found:
         warnings.warn(warning, stacklevel=3)
 

@@ -18,6 +18,7 @@ import paramcheck
 ROOT = Path(__file__).parents[2]
 RING = ROOT / "examples/ring.rs"
 PHILOSOPHERS = ROOT / "examples/philosophers/alt-philo-sym.rws"
+NETWORK = ROOT / "examples/variables/network.rws"
 #: A system that explicit search cannot finish.
 ENDLESS = ROOT / "tests/cases/rcheck/searches/counter.rcp"
 #: A model in which an action never fires.
@@ -34,6 +35,37 @@ def test_a_proof_has_a_scope_and_invariants():
     result = paramcheck.check(RING).named("two_tokens")
     assert (result.verdict, result.scope["kind"], result.trace) == ("proved", "all-sizes", None)
     assert result.invariants == ["exactly one Node is in `busy`"]
+
+
+def test_the_states_of_a_counterexample_are_python_data():
+    (once,) = paramcheck.check(NETWORK, "once", parameters={"BUG": 1}, size=1)
+    request = paramcheck.Variant("request", paramcheck.Record(client="Client#1"))
+    start, sent, served = once.states[:3]
+
+    assert (start.action, start.arguments, start.values["net"]) == ("init", {}, set())
+    assert (sent.action, sent.arguments, sent.values["net"]) == ("send", {"c": "Client#1"}, {request})
+    assert served.arguments == {"m": request}
+    assert once.states[-1].values["Client"] == {"Client#1": {"done": True, "executions": 2}}
+    assert paramcheck.check(RING).named("two_tokens").states == []
+
+
+def test_random_runs_depend_only_on_the_seed():
+    model = """
+        var queue: seq of bool = [];
+        var last: P? = none;
+        component P {}
+        system many P;
+        action push(p: P, b: bool) when #queue < 2 { queue += b; last := p; }
+        action pop() when queue != [] { queue := tail(queue); }
+        invariant pushed = queue != [] => last != none;
+    """
+    runs = paramcheck.simulate(model, 3, size=2, max_steps=5, seed=7)
+    assert runs == paramcheck.simulate(model, 3, size=2, max_steps=5, seed=7)
+    assert [len(run) for run in runs] == [6, 6, 6]
+    for start, pushed, *_ in runs:
+        assert (start.values["queue"], start.values["last"]) == ((), None)
+        assert pushed.values["queue"] == (pushed.arguments["b"],)
+        assert pushed.values["last"] == pushed.arguments["p"]
 
 
 def test_a_violation_has_a_trace_and_a_picture():

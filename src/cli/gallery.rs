@@ -109,6 +109,7 @@ fn may_be_rust(path: &Path, text: &str) -> bool {
     for line in line::split_inclusive(text) {
         let code = line.split_once("//").map_or(line, |(code, _)| code).trim();
         if open_comments == 0 {
+            let code = outside_comments(code);
             if code.starts_with("component ") {
                 return false;
             }
@@ -120,4 +121,12 @@ fn may_be_rust(path: &Path, text: &str) -> bool {
             (open_comments + code.matches("/*").count()).saturating_sub(line.matches("*/").count());
     }
     true
+}
+
+/// Returns a line without the block comments at its start. A later `/*` may be inside a string.
+fn outside_comments(mut code: &str) -> &str {
+    while code.starts_with("/*") {
+        code = code.split_once("*/").map_or("", |(_, rest)| rest.trim_start());
+    }
+    code
 }

@@ -247,10 +247,7 @@ impl Subject {
 
     /// Like [`Subject::narrow`], but selects a typical instance, since `scope` has no size.
     pub(super) fn narrow_to_typical(self, scope: &ScopeOptions) -> Result<Subject, Error> {
-        let mut selection = scope.selection()?.unwrap_or_default();
-        if let Selection::Bounded { instances, .. } = &mut selection {
-            *instances = Some(Box::new(Selection::Typical));
-        }
+        let selection = scope.selection_or(Selection::Typical)?;
         let model = self.family("selecting instances")?.select(&selection, None, &supervisor::budget())?;
         Ok(Subject { model, ..self })
     }

@@ -13,6 +13,7 @@ use std::time::Duration;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, ColorChoice, FromArgMatches, ValueHint};
 use itertools::Itertools;
+use paramcheck_driver::Sampling;
 use paramcheck_interface::{Bounds, Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
 pub(super) use self::values::{Denied, parse_count, parse_seconds};
@@ -259,6 +260,20 @@ impl ScopeOptions {
         self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some()
     }
 
+    /// Whether the command line gives bounds.
+    pub(super) fn has_bound(&self) -> bool {
+        self.bound.is_some()
+    }
+
+    /// Like [`Self::selection`], with the `default` components unless the command line selects some.
+    pub(super) fn selection_or(&self, default: Selection) -> Result<Selection, super::Error> {
+        let instances = self.instances()?.unwrap_or(default);
+        Ok(match self.bound.clone() {
+            Some(bounds) => Selection::Bounded { instances: Some(Box::new(instances)), bounds },
+            None => instances,
+        })
+    }
+
     /// Returns the selected instances, if any.
     pub(super) fn selection(&self) -> Result<Option<Selection>, super::Error> {
         let instances = self.instances()?;
@@ -391,6 +406,12 @@ impl RandomRuns {
         })
     }
 
+    /// Returns the runs, if `--simulate` is given.
+    pub(super) fn sampling(&self, search: &SearchOptions) -> Option<Sampling> {
+        let steps = search.max_steps.unwrap_or(DEFAULT_RANDOM_STEPS);
+        Some(Sampling { runs: self.simulate?, steps, seed: self.seed.seed })
+    }
+
     /// Adds these options to `options`.
     pub(super) fn added_to<'a>(&self, options: Options<'a>) -> Options<'a> {
         let max_steps = options.max_steps.or(self.simulate.map(|_| DEFAULT_RANDOM_STEPS));
@@ -469,7 +490,8 @@ pub(super) struct ListLimit {
 /// `--trace`.
 #[derive(Args)]
 pub(super) struct TraceFile {
-    /// The trace file: `check` writes the first counterexample to it; `step` and `draw` read it
+    /// The trace file: `check` writes the first counterexample to it, and `replay` its run; `step` and `draw` read it. A name that ends in
+    /// .itf.json selects the Informal Trace Format. With --simulate, a name such as 'run-{seq}.itf.json' gets every run
     #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, help_heading = OUTPUT)]
     pub trace: Option<PathBuf>,
 }

@@ -1,9 +1,9 @@
-//! Writes trace files, and reads a trace file together with its model.
+//! Writes trace files, and reads a trace file together with its model. The module `log` checks logs.
 
 use std::path::Path;
 
 use itertools::Itertools;
-use paramcheck_driver::{self as driver, ReplayError};
+use paramcheck_driver::{self as driver, ReplayError, itf};
 use paramcheck_files::Mode;
 use paramcheck_interface::{Failure, Schedule, Settings, Trace, Truth};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -20,10 +20,21 @@ use super::options::{PropertyOptions, ScopeOptions};
 use super::session::Session;
 use super::{files, supervisor};
 
-/// Writes a trace file.
-pub(super) fn write(path: &Path, trace: &Trace) -> Result<(), Diagnostic> {
-    let text = serde_json::to_string_pretty(trace).map_err(std::io::Error::from);
-    text.and_then(|text| files::write(path, Mode::Replace, &(text + "\n")))
+/// The end of the name of a file in the Informal Trace Format.
+const ITF_EXTENSION: &str = ".itf.json";
+
+/// Whether a trace is written to `path` in the Informal Trace Format.
+pub(super) fn is_itf(path: &Path) -> bool {
+    path.to_string_lossy().to_ascii_lowercase().ends_with(ITF_EXTENSION)
+}
+
+/// Writes a trace of the model with the name `source`, in the format that the extension of `path` selects.
+pub(super) fn write(path: &Path, mode: Mode, trace: &Trace, source: &str) -> Result<(), Diagnostic> {
+    let text = match is_itf(path) {
+        true => Ok(itf::write(trace, source)),
+        false => serde_json::to_string_pretty(trace).map(|text| text + "\n").map_err(std::io::Error::from),
+    };
+    text.and_then(|text| files::write(path, mode, &text))
         .map_err(|error| files::unwritable("the trace to ", path, &error))
 }
 
@@ -43,7 +54,17 @@ struct Entry {
 
 /// Reads a trace file. If the file is the output of `--json`, selects the trace for `input` and `property`.
 pub(super) fn read(path: &Path, input: &Input, property: Option<&str>) -> Result<Trace, Error> {
-    let source = files::read(path, files::TRACE_BYTES)?;
+    parse(files::read(path, files::TRACE_BYTES)?, input, property)
+}
+
+/// Like [`read`], for the text of the file.
+fn parse(source: SourceFile, input: &Input, property: Option<&str>) -> Result<Trace, Error> {
+    if itf::is_log(&source.text) {
+        let message = format!("`{}` is a log or an ITF trace, which only `replay` reads", source.name);
+        let help = "`paramcheck replay MODEL LOG --trace run.json` writes a matching run as a trace file";
+        return Err(Failure::input(&BAD_TRACE, message, help).into());
+    }
+
     // Blank out control characters, so that any string in the trace can safely be quoted in a message.
     let json = printable::blank_json(&source.text);
     let mut entries = match serde_json::from_str(&json).map_err(|error| malformed(&source, &error))? {
@@ -95,12 +116,18 @@ fn malformed(source: &SourceFile, error: &serde_json::Error) -> Error {
 }
 
 /// Whether every setting given on the command line has the same value in the trace.
-fn includes(trace: &Settings, given: &Settings) -> bool {
+pub(super) fn includes(trace: &Settings, given: &Settings) -> bool {
     given.parameters.iter().all(|(name, value)| trace.parameters.get(name) == Some(value))
         && given.replicated.is_subset(&trace.replicated)
         && given.options.iter().all(|(name, value)| trace.options.get(name) == Some(value))
         && [Schedule::Any, trace.schedule].contains(&given.schedule)
         && [None, trace.fairness].contains(&given.fairness)
+}
+
+/// Reads the text of a trace or a log for the model `input`.
+pub(super) fn read_beside(input: &Input, path: &Path) -> Result<SourceFile, Error> {
+    files::reject_stdin_twice([&*input.path, path])?;
+    Ok(files::read(path, files::TRACE_BYTES)?)
 }
 
 /// A trace together with its model.
@@ -114,30 +141,28 @@ pub(super) struct Traced {
 }
 
 impl Traced {
-    /// Reads a trace and loads its model. A property selected on the command line replaces the trace's own
+    /// Reads the trace in `source` and loads its model. A property selected on the command line replaces the trace's own
     /// property.
     pub(super) fn open(
         session: &mut Session,
         input: &Input,
-        path: &Path,
+        source: SourceFile,
         properties: &PropertyOptions,
     ) -> Result<Self, Error> {
-        files::reject_stdin_twice([&*input.path, path])?;
-
         let request = properties.errors.iter().chain(&properties.properties).at_most_one();
         let request = request
             .map_err(|_| Error::usage("a trace has one property: give at most one --property or --error"))?
             .map(|text| text.trim());
 
-        let mut trace = read(path, input, request.and_then(|text| text.split('=').next()).map(str::trim))?;
+        let name = source.name.clone();
+        let mut trace = parse(source, input, request.and_then(|text| text.split('=').next()).map(str::trim))?;
         let language = match input.is_language_known {
             true => input.language,
             false => driver::language_of(session.languages, "", Some(&trace.language))?,
         };
 
-        let mismatch = |problem: String, help| {
-            Failure::input(&BAD_TRACE, format!("`{}` {problem}", files::name(path)), help)
-        };
+        let mismatch =
+            |problem: String, help| Failure::input(&BAD_TRACE, format!("`{name}` {problem}"), help);
         if language.info().name != trace.language {
             return Err(mismatch(
                 format!("is a trace in another language, `{}`", trace.language),
@@ -187,7 +212,8 @@ impl Traced {
         if scope.is_given() {
             return Err(Error::usage("--trace determines the instance: omit --size and --tree"));
         }
-        let Traced { subject, trace, .. } = Traced::open(session, input, path, properties)?;
+        let Traced { subject, trace, .. } =
+            Traced::open(session, input, read_beside(input, path)?, properties)?;
         match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
             Ok(replayed) => Ok(Traced { subject, trace: replayed.trace, truth: replayed.truth }),
             Err(ReplayError::Failed(failure)) => Err(failure.into()),

@@ -10,7 +10,7 @@ use paramcheck_base::random::Random;
 use paramcheck_driver::{violated, with_simulator};
 use paramcheck_interface::{
     About, Bound, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step,
-    Trace,
+    Trace, Update,
 };
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
 use serde::{Deserialize, Serialize};
@@ -43,7 +43,7 @@ pub struct StepRequest {
     /// The instance, unless `trace` determines it.
     #[serde(default)]
     pub instance: InstanceChoice,
-    /// A trace to replay. Its settings replace the model's, but the parameters must match.
+    /// A trace to replay. Its settings replace the model's, but must agree with the parameter values that the model has.
     pub trace: Option<Trace>,
     /// The steps to take, as indices into the enabled steps, from 0. Nondeterministic initial values are
     /// chosen first.
@@ -97,6 +97,30 @@ pub struct Move {
     pub keys: Vec<String>,
     /// The keys of the picture elements that select the step when clicked.
     pub handles: Vec<String>,
+    /// Its changes as they are shown.
+    pub effects: Vec<Effect>,
+}
+
+/// A part of the change of a variable. A set has one for the members that it loses, and one for those that it gains.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Effect {
+    /// The index into the trace's variables.
+    pub variable: usize,
+    /// `=`, `-=` or `+=`.
+    pub operator: &'static str,
+    /// The new value, or the members.
+    pub text: String,
+}
+
+fn effects(step: &Step) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    for change in &step.changes {
+        for Update { operator, value } in step.updates(change) {
+            effects.push(Effect { variable: change.variable, operator, text: value.to_string() });
+        }
+    }
+    effects
 }
 
 /// A trace with animated pictures.
@@ -133,6 +157,8 @@ pub struct PaintedBox {
 pub struct Frame {
     /// The picture keys of the step that led to this state.
     pub keys: Vec<String>,
+    /// The changes of that step as they are shown.
+    pub effects: Vec<Effect>,
     /// The source line of that step, from 1.
     pub line: Option<usize>,
     /// The picture keys of the agents' current locations.
@@ -152,9 +178,17 @@ pub fn step(languages: Languages, request: &StepRequest, budget: &Budget) -> Res
     let given = trace.as_ref().map_or(0, |trace| trace.steps.len()) + choices.len();
     at_most(MAX_LENGTH, given.saturating_add(random.steps), "steps")?;
     if let Some(Trace { settings, .. }) = trace {
-        if settings.parameters != text.settings.parameters || settings.replicated != text.settings.replicated
-        {
-            return Err(not_a_run("it has different parameter values"));
+        for (name, value) in &text.settings.parameters {
+            match settings.parameters.get(name) {
+                Some(own) if own == value => {}
+                Some(own) => {
+                    return Err(other_settings(&format!("has {name}={own}, not {name}={value}"), name));
+                }
+                None => return Err(other_settings(&format!("has no value for `{name}`"), name)),
+            }
+        }
+        if let Some(name) = text.settings.replicated.difference(&settings.replicated).next() {
+            return Err(other_settings(&format!("does not have {name}=any"), name));
         }
         text.settings = settings.clone();
     }
@@ -175,6 +209,13 @@ pub fn step(languages: Languages, request: &StepRequest, budget: &Budget) -> Res
 
 pub(super) fn instance_of(trace: &Trace) -> Selection {
     trace.instance.clone().map_or(Selection::Typical, Selection::Tree)
+}
+
+fn other_settings(problem: &str, name: &str) -> Failure {
+    Failure::invalid(
+        format!("the trace is not a run of this model: it {problem}"),
+        format!("clear the field of `{name}`"),
+    )
 }
 
 fn not_a_run(reason: &str) -> Failure {
@@ -277,17 +318,17 @@ impl Player<'_> {
         let Enabled { count, steps } = self.enabled(MAX_LISTED)?;
         let mut enabled = Vec::new();
         for (choice, event) in (0..).zip(steps) {
-            let mut changes = Vec::new();
+            let mut step = Step { event, ..Step::default() };
             if run.is_some()
                 && count <= MAX_PREVIEWED
                 && on_fault(self.simulator.take(choice).map(|()| true), false)?
             {
-                changes.extend(self.simulator.last().into_iter().flat_map(|step| step.changes));
+                step = self.simulator.last().unwrap_or(step);
                 self.simulator.go_to(end)?;
             }
-            let keys = event.keys.clone();
-            let handles = event.handles.clone();
-            enabled.push(Move { step: Step { event, changes }, keys, handles });
+            let keys = step.event.keys.clone();
+            let handles = step.event.handles.clone();
+            enabled.push(Move { effects: effects(&step), step, keys, handles });
         }
 
         Ok(StepResponse {
@@ -321,12 +362,13 @@ impl Player<'_> {
 
         let start = self.simulator.choices();
         let mut frames = Vec::new();
-        let events = trace.steps.iter().map(|step| Some(&step.event));
-        for (position, event) in (start..).zip([None].into_iter().chain(events)) {
+        for (position, step) in (start..).zip([None].into_iter().chain(trace.steps.iter().map(Some))) {
+            let event = step.map(|step| &step.event);
             self.budget.check()?;
             self.simulator.go_to(position)?;
             frames.push(Frame {
                 keys: event.map(|event| event.keys.clone()).unwrap_or_default(),
+                effects: step.map(effects).unwrap_or_default(),
                 line: event
                     .and_then(|event| event.span)
                     .map(|span| self.subject.source.line_column(span.start).0),

@@ -205,6 +205,17 @@ impl LoadResult {
         if model.is_none() && !diagnostics.iter().any(Diagnostic::is_error) {
             budget.check()?;
         }
+        // A value outlives its constant when that is renamed. The language's advice is for the command line.
+        for name in text.settings.parameters.keys() {
+            if parameters.contains(name) || constants.contains_key(name) {
+                continue;
+            }
+            for diagnostic in &mut diagnostics {
+                if diagnostic.labels.is_empty() && diagnostic.message.contains(&format!("`{name}`")) {
+                    diagnostic.help = Some(format!("clear the value of `{name}`"));
+                }
+            }
+        }
         if diagnostics.len() > MAX_DIAGNOSTICS {
             diagnostics.sort_by_key(|diagnostic| !diagnostic.is_error());
             diagnostics.truncate(MAX_DIAGNOSTICS);

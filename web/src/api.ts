@@ -74,6 +74,8 @@ export type Calls = {
       bounds: Array<{
         /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
         is_integer: boolean;
+        /** Whether the model uses these numbers only for sequences. That affects only the wording. Absent if false. */
+        is_length?: boolean;
         /** Whether its values are natural numbers. */
         is_natural: boolean;
         /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
@@ -179,7 +181,7 @@ export type Calls = {
         /** The maximum number of steps. */
         steps: number;
       } | null;
-      /** A trace to replay. Its settings replace the model's, but the parameters must match. */
+      /** A trace to replay. Its settings replace the model's, but must agree with the parameter values that the model has. */
       trace?: Trace | null;
     };
     response: StepResponse;
@@ -588,6 +590,16 @@ export type Document = {
   unlisted_results?: number | null;
 };
 
+/** A part of the change of a variable. A set has one for the members that it loses, and one for those that it gains. */
+export type Effect = {
+  /** `=`, `-=` or `+=`. */
+  operator: string;
+  /** The new value, or the members. */
+  text: string;
+  /** The index into the trace's variables. */
+  variable: number;
+};
+
 /** The evidence for a verdict. */
 export type Evidence = {
   /** The certificate of a proof, as the contents of a certificate file. */
@@ -731,6 +743,8 @@ export type Overview = {
   bounds: Array<{
     /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
     is_integer: boolean;
+    /** Whether the model uses these numbers only for sequences. That affects only the wording. Absent if false. */
+    is_length?: boolean;
     /** Whether its values are natural numbers. */
     is_natural: boolean;
     /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
@@ -853,6 +867,8 @@ export type Run = {
   }>;
   /** One frame for the initial state, and one for each step. */
   frames: Array<{
+    /** The changes of that step as they are shown. */
+    effects: Array<Effect>;
     /** The picture keys of the step that led to this state. */
     keys: Array<string>;
     /** The source line of that step, from 1. */
@@ -879,6 +895,8 @@ export type Scope = ({
   bounds?: Array<{
     /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
     is_integer: boolean;
+    /** Whether the model uses these numbers only for sequences. That affects only the wording. Absent if false. */
+    is_length?: boolean;
     /** Whether its values are natural numbers. */
     is_natural: boolean;
     /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
@@ -972,6 +990,8 @@ export type StepResponse = {
   bounds: Array<{
     /** Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque. */
     is_integer: boolean;
+    /** Whether the model uses these numbers only for sequences. That affects only the wording. Absent if false. */
+    is_length?: boolean;
     /** Whether its values are natural numbers. */
     is_natural: boolean;
     /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
@@ -994,6 +1014,8 @@ export type StepResponse = {
       /** The index into the trace's variables. */
       variable: number;
     }>;
+    /** Its changes as they are shown. */
+    effects: Array<Effect>;
     /** The keys of the picture elements that select the step when clicked. */
     handles: Array<string>;
     /** The keys of the picture elements that the step highlights. */

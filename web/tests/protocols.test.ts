@@ -207,7 +207,7 @@ scenario("infinite types get a bound each", async (page) => {
   await open(page, "few", "unknown");
   await page.locator(".fixed-size .row select").first().selectOption("2");
   await page.getByLabel("Term up to").selectOption("4");
-  await page.getByLabel("nat up to").selectOption("2");
+  await page.getByLabel("Sequences up to length").selectOption("2");
   await press(page, "Check a fixed size");
   await see(page, ".fixed-size [role=status]", "few holds");
   await see(page, ".fixed-size [role=status]", "Term up to 4 and sequences up to length 2");

@@ -31,7 +31,8 @@ use crate::cli::options::{
     SearchOptions, TraceFile,
 };
 use crate::cli::outputs::Format;
-use crate::cli::results::Task;
+use crate::cli::results::{Receiver, Task};
+use crate::cli::runs::{self, WrittenRuns};
 use crate::cli::session::Session;
 use crate::cli::{files, trace, watch};
 use crate::shell;
@@ -116,6 +117,14 @@ impl Arguments {
             ));
         }
         let mut trace_path = self.trace.trace.as_deref();
+        if trace_path.and_then(runs::pattern).is_some() {
+            if !self.random.is_given() || inputs.len() != 1 || !self.engines.engine.is_empty() {
+                let message =
+                    "--trace with `{seq}` writes random runs: give --simulate N, one model, and no --engine";
+                return Err(Error::usage(message));
+            }
+            trace_path = None;
+        }
         self.cluster.each_input(session, &inputs, self.limits, &mut |session, input, cluster| {
             self.check(session, input, cluster, &mut trace_path)
         })?;
@@ -128,10 +137,19 @@ impl Arguments {
         Ok(())
     }
 
+    /// Returns the random runs, if each is written to a file.
+    fn written_runs(&self) -> Option<WrittenRuns<'_>> {
+        let pattern = runs::pattern(self.trace.trace.as_deref()?)?;
+        Some(WrittenRuns { pattern, sampling: self.random.sampling(&self.search)? })
+    }
+
     /// Loads a model and selects its instances.
     fn load(&self, session: &mut Session, input: &Input) -> Result<Prepared, Error> {
         let subject = Subject::load(session, input)?;
         let mut defaults = Vec::from_iter(self.random.default_length(&self.search));
+        if self.written_runs().is_some() {
+            return Ok(Prepared { subject: runs::narrow(subject, &self.scope)?, defaults });
+        }
         if !self.random.is_given() || self.scope.has_size() || subject.model.family().is_none() {
             return Ok(Prepared { subject: subject.narrow(&self.scope)?, defaults });
         }
@@ -168,7 +186,7 @@ impl Arguments {
         if self.certificate.is_some() && is_concrete {
             return Err(needs_all_sizes().into());
         }
-        if properties.is_empty() {
+        if properties.is_empty() && self.written_runs().is_none() {
             let message =
                 format!("{} declares no property, so there is nothing to check", subject.source.name);
             return Err(
@@ -220,7 +238,7 @@ impl Arguments {
         let has_details = session.is_json() || self.why || style.verbose || self.full.full;
         let shares_lines = !has_details && !options.has_named_properties && self.engines.engine.len() <= 1;
         let mut lemmas = Lemmas::default();
-        let checked = task.run(session, &mut |session, mut result, budget| {
+        let receive: &mut Receiver<'_> = &mut |session, mut result, budget| {
             // An engine that declines a property has made no runs.
             if !matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Unsupported)
             {
@@ -237,7 +255,7 @@ impl Arguments {
                     session
                         .note(&format!("no trace written to {}: a comparison has no run", files::name(path)));
                 } else {
-                    let written = write_trace(path, &mut result);
+                    let written = write_trace(path, subject, &mut result);
                     session.recover(written)?;
                 }
             }
@@ -264,7 +282,11 @@ impl Arguments {
             let mut lines = format(&result);
             lines.extend(explanation.iter().map(|explanation| text::explanation(explanation, &style)));
             session.report(&lines, result, explanation)
-        });
+        };
+        let checked = match self.written_runs() {
+            Some(runs) => runs.write(session, subject, properties, receive),
+            None => task.run(session, receive),
+        };
 
         for Shared { mut result, names } in lemmas.shared() {
             if !self.presentation.quiet {
@@ -349,13 +371,15 @@ fn needs_all_sizes() -> Failure {
 }
 
 /// Writes the counterexample to `path`, and suggests stepping through it as the first piece of advice.
-fn write_trace(path: &Path, result: &mut Arc<CheckResult>) -> Result<(), Error> {
-    result.trace().map(|found| trace::write(path, found)).transpose()?;
-    let option = shell::argument(&path.to_string_lossy());
-    let text = format!("the trace was written to {}; to step through it:", files::name(path));
-    Arc::make_mut(result)
-        .advice
-        .insert(0, Advice { text, command: vec!["step".into(), "--trace".into(), option] });
+fn write_trace(path: &Path, subject: &Subject, result: &mut Arc<CheckResult>) -> Result<(), Error> {
+    result.trace().map(|found| trace::write(path, Mode::Replace, found, &subject.source.name)).transpose()?;
+    let mut advice =
+        Advice { text: format!("the trace was written to {}", files::name(path)), command: Vec::new() };
+    if !trace::is_itf(path) {
+        advice.text += "; to step through it:";
+        advice.command = vec!["step".into(), "--trace".into(), shell::argument(&path.to_string_lossy())];
+    }
+    Arc::make_mut(result).advice.insert(0, advice);
     Ok(())
 }
 

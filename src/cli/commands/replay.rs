@@ -1,40 +1,49 @@
 //! `paramcheck replay`: checks that a trace is a run of a model and violates the property recorded in the
-//! trace.
+//! trace, or that some run matches a log.
 
 use std::path::PathBuf;
 
 use clap::{Args, ValueHint};
-use paramcheck_driver::{self as driver, ReplayError, Replayed, text};
-use paramcheck_interface::{End, Truth};
+use paramcheck_driver::{self as driver, ReplayError, Replayed, itf, text};
+use paramcheck_files::Mode;
+use paramcheck_interface::{End, Trace, Truth};
 use paramcheck_text::counts::plural;
 
 use crate::cli::command::{Command, Run};
 use crate::cli::document::{Acceptance, Judgment};
 use crate::cli::error::Error;
-use crate::cli::options::{Full, Limits, Presentation, PropertyOptions, SettingOptions};
+use crate::cli::options::{
+    Full, Limits, Presentation, PropertyOptions, ScopeOptions, SettingOptions, TraceFile,
+};
+use crate::cli::outputs::Format;
 use crate::cli::session::Session;
-use crate::cli::trace::Traced;
-use crate::cli::{files, supervisor};
+use crate::cli::trace::{self, Traced};
+use crate::cli::{files, log, supervisor};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("replay", "Check a trace against a model");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("replay", "Check a trace or a log against a model");
 
 #[derive(Args)]
 #[command(
-    override_usage = "paramcheck replay [OPTIONS] MODEL [k=v]... TRACE",
+    override_usage = "paramcheck replay [OPTIONS] MODEL [k=v]... TRACE|LOG",
     after_help = "\
 The settings, the instance and the property are taken from the trace.
 
+A log has one JSON object for each step of an implementation, or is in the Informal Trace Format.
+It may omit arguments and variables. --size selects its instance.
+
 Exit codes:
-  0  the trace is a run of the model and violates its property
-  1  the trace is not a run of the model, or does not violate its property
-  3  the property could not be evaluated
+  0  the trace is a run of the model and violates its property; some run matches the log
+  1  the trace is not a run of the model, or does not violate its property; no run matches the log
+  3  the property could not be evaluated; the search for a run was incomplete
 
 Examples:
   paramcheck ring.rs --error deadlock --trace ring.json; paramcheck replay ring.rs ring.json
-  paramcheck ring.rs --json | paramcheck replay ring.rs - --error deadlock"
+  paramcheck ring.rs --json | paramcheck replay ring.rs - --error deadlock
+  paramcheck replay network.rws --size 2 log.jsonl"
 )]
 struct Arguments {
-    /// The model, followed by a trace file or the output of --json; `-` is standard input
+    /// The model, followed by a trace file, the output of --json or a log; `-` is standard input
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     words: Vec<PathBuf>,
     #[command(flatten)]
@@ -42,11 +51,15 @@ struct Arguments {
     #[command(flatten)]
     properties: PropertyOptions,
     #[command(flatten)]
+    scope: ScopeOptions,
+    #[command(flatten)]
     limits: Limits,
     #[command(flatten)]
     presentation: Presentation,
     #[command(flatten)]
     full: Full,
+    #[command(flatten)]
+    output: TraceFile,
 }
 
 impl Run for Arguments {
@@ -57,11 +70,46 @@ impl Run for Arguments {
             return Err(Error::usage("name the model, followed by the trace"));
         };
         let input = self.settings.single(model, session)?;
-        let Traced { subject, mut trace, .. } = Traced::open(session, &input, path, &self.properties)?;
+        let source = trace::read_beside(&input, path)?;
+        if self.output.trace.as_deref().is_some_and(files::is_stdin) {
+            return Err(Error::usage("--trace writes a file: give its name"));
+        }
+        Format::JSON.check_option("--trace", self.output.trace.as_deref(), session.languages)?;
+
+        if itf::is_log(&source.text) {
+            if self.properties.is_given() {
+                return Err(Error::usage(
+                    "a log has no property: write its run with --trace, and replay that",
+                ));
+            }
+            let output = self.output.trace.as_deref();
+            let request = log::Request {
+                input: &input,
+                source: &source,
+                scope: &self.scope,
+                output,
+                is_full: self.full.full,
+            };
+            return request.run(session);
+        }
+        if self.scope.is_given() {
+            return Err(Error::usage("a trace determines its instance: omit --size, --tree and --bound"));
+        }
+
+        let Traced { subject, mut trace, .. } = Traced::open(session, &input, source, &self.properties)?;
         let (outcome, description) = match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
             Ok(replayed) => {
+                trace.steps.clone_from(&replayed.trace.steps);
                 trace.false_conjunct.clone_from(&replayed.trace.false_conjunct);
                 trace.stuck.clone_from(&replayed.trace.stuck);
+                if let Some(output) = &self.output.trace {
+                    let is_violated = replayed.truth == Some(Truth::Violated);
+                    let property = if is_violated { replayed.trace.property.clone() } else { None };
+                    let run = Trace { property, ..replayed.trace.clone() };
+                    session.recover(
+                        trace::write(output, Mode::Replace, &run, &subject.source.name).map_err(Error::from),
+                    )?;
+                }
                 judge(&replayed)
             }
             Err(ReplayError::Failed(failure)) => return Err(failure.into()),

@@ -7,9 +7,10 @@ use std::io::{self, BufRead, IsTerminal, Read};
 use std::path::Path;
 
 use clap::Args;
-use paramcheck_base::limits::Budget;
+use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::interpreter::{CommandInterpreter, Effect};
 use paramcheck_driver::{self as driver};
+use paramcheck_files::Mode;
 use paramcheck_interface::{Bug, Mismatch, Trace};
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::printable;
@@ -33,12 +34,15 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("step", "Simulate a model step by step").without_verdict();
 
 #[derive(Args)]
-#[command(after_help = "Commands are read from standard input, one per line; `help` lists them.
+#[command(
+    after_help = "Commands are read from standard input, one per line; `help` lists them. If a command of a script
+fails, the others are still executed, and the exit code is 2.
 
 Examples:
   paramcheck step ring.rs --size 4
   paramcheck step ring.rs --trace ring.json
-  printf 'random 20\\nsave run.json\\n' | paramcheck step ring.rs --size 4 --seed 7")]
+  printf 'random 20\\nsave run.json\\n' | paramcheck step ring.rs --size 4 --seed 7"
+)]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,
@@ -119,22 +123,30 @@ fn execute_commands(
             session.print(&format!("> {}\n", printable::replace(&echo, char::REPLACEMENT_CHARACTER)))?;
         }
 
+        // A person has seen the message, and goes on from there. A script cannot.
+        let fail = |text: &str, stop: Option<Stop>| {
+            if !is_terminal {
+                session.raise(stop.map_or(Exit::InputError, Exit::from));
+            }
+            session.print(text)
+        };
         let result = match interpreter.execute_line(&line) {
             Effect::Quit => return Ok(()),
             Effect::Show(text) => session.print(&text),
+            Effect::Fail { text, stop } => fail(&text, stop),
             Effect::Save { path, .. } | Effect::Load(path) if path == "-" => {
-                session.print("give the name of a file\n")
+                fail("give the name of a file\n", None)
             }
-            Effect::Save { path, trace } => save(session, Path::new(&path), &trace),
-            Effect::Load(path) => trace::read(Path::new(&path), input, None).and_then(|trace| {
-                session.print(&match interpreter.load(&trace) {
-                    Ok(line) => line + &interpreter.describe(),
-                    Err(Mismatch::Stopped(stop)) => format!("not loaded: {stop}\n"),
+            Effect::Save { path, trace } => save(session, input, Path::new(&path), &trace),
+            Effect::Load(path) => {
+                trace::read(Path::new(&path), input, None).and_then(|trace| match interpreter.load(&trace) {
+                    Ok(line) => session.print(&(line + &interpreter.describe())),
+                    Err(Mismatch::Stopped(stop)) => fail(&format!("not loaded: {stop}\n"), Some(stop)),
                     Err(Mismatch::Invalid { message, .. }) => {
-                        format!("not loaded: {}\n", printable::escape(&message))
+                        fail(&format!("not loaded: {}\n", printable::escape(&message)), None)
                     }
                 })
-            }),
+            }
         };
 
         session.recover(result)?;
@@ -151,12 +163,12 @@ fn read_line(input: &mut impl BufRead) -> io::Result<Option<String>> {
     Ok((!bytes.is_empty()).then(|| String::from_utf8_lossy(&bytes).into_owned()))
 }
 
-fn save(session: &Session, path: &Path, trace: &Trace) -> Result<(), Error> {
+fn save(session: &Session, input: &Input, path: &Path, trace: &Trace) -> Result<(), Error> {
     if let Err(reason) = Format::JSON.check(path, session.languages) {
         session.raise(Exit::InputError);
         return session.print(&format!("not saved: {reason}\n"));
     }
     let replaced = if path.is_file() { ", replacing the old file" } else { "" };
-    trace::write(path, trace)?;
+    trace::write(path, Mode::Replace, trace, &files::name(&input.path))?;
     session.print(&format!("saved to `{}`{replaced}\n", files::name(path)))
 }

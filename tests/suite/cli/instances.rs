@@ -105,11 +105,17 @@ fn a_closed_pipe_is_no_error() {
 
 #[test]
 fn the_simulator_survives_any_input() {
-    for input in
-        [&b""[..], b"\n\n\n", b"\xff\xfe\x00\n1\n", &b"x".repeat(1 << 20), b"r 5\nb 5\r\nl", b"\x1b[31m"]
-    {
+    let long = b"x".repeat(1 << 20);
+    for (input, code) in [
+        (&b""[..], 0),
+        (b"\n\n\n", 0),
+        (b"\xff\xfe\x00\n1\n", 2),
+        (&long, 2),
+        (b"r 5\nb 5\r\nl", 0),
+        (b"\x1b[31m", 2),
+    ] {
         let session = run_with(&["step", HERMAN, "--size", "2"], input);
-        assert!(session.code == 0 && session.output.len() < 10_000, "{session:?}");
+        assert!(session.code == code && session.output.len() < 10_000, "{session:?}");
         assert!(session.output.chars().all(|letter| letter == '\n' || !letter.is_control()), "{session:?}");
     }
 }

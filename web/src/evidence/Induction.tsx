@@ -79,6 +79,7 @@ function tables(state: Row[]) {
 function Table({ rows }: { rows: Row[] }) {
   const isShown = (_: unknown, column: number) =>
     rows.some((row) => !row.variables[column]?.is_initial_element);
+  if (rows[0]?.component === null && !rows[0].variables.some(isShown)) return null;
   return (
     <div class="table" tabIndex={0}>
       <table>

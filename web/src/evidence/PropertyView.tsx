@@ -97,7 +97,7 @@ export function PropertyView({
           ) : (
             progress && <Waiting text={outcome ? "Preparing the evidence" : "Checking"} />
           )}
-          {outcome && <Advice advice={outcome.advice} />}
+          {outcome && <Advice outcome={outcome} />}
           {outcome && (
             <details
               open={

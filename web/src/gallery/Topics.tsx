@@ -11,6 +11,15 @@ const MAX_AT_FIRST = 40;
 const isServed = (entry: Entry) => !entry.path.startsWith("/");
 const heading = (topic: string) => capitalized(topic) || "Models";
 
+interface Filter {
+  query: string;
+  /** The topic, or null for all. */
+  only: string | null;
+}
+
+/** The user's last choice. It outlives the gallery's view, so that Back from a model restores it. */
+let lastFilter: Filter | undefined;
+
 /** Models grouped by topic, with a search box. `children` renders the card of a model. */
 export function Topics<T extends Entry>({
   entries,
@@ -19,19 +28,19 @@ export function Topics<T extends Entry>({
   entries: T[];
   children: (entry: T) => ComponentChildren;
 }) {
-  const [query, setQuery] = useState("");
-  const [only, setOnly] = useState(
-    entries.length > MAX_AT_FIRST ? (entries.find(isServed)?.topic ?? null) : null,
-  );
+  const firstTopic = entries.length > MAX_AT_FIRST ? (entries.find(isServed)?.topic ?? null) : null;
+  const [{ query, only }, setFilter] = useState(lastFilter ?? { query: "", only: firstTopic });
+  function choose(filter: Filter) {
+    lastFilter = filter;
+    setFilter(filter);
+  }
+  const setOnly = (only: string | null) => choose({ query, only });
+  const search = (query: string) => choose({ query, only: null });
   const words = query.toLowerCase().split(/\s+/);
   const found = entries.filter(({ path, topic, title, description }) => {
     const text = `${path} ${topic} ${title ?? ""} ${description}`.toLowerCase();
     return ((only ?? topic) === topic || path.startsWith("/")) && words.every((word) => text.includes(word));
   });
-  function search(query: string) {
-    setQuery(query);
-    setOnly(null);
-  }
   return (
     <>
       <div class="stack controls" role="search">

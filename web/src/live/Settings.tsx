@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import type { Fairness, ModelText, Overview, Schedule, Settings } from "../api";
 
 const AS_WRITTEN = "as-written";
@@ -33,17 +34,12 @@ export function SettingsView({ model, about, onModel }: Props) {
       {[...names].map((name) => (
         <label key={name}>
           <code>{name}</code> ={" "}
-          <input
-            aria-label={`Parameter ${name}`}
-            type="number"
-            aria-invalid={missing.includes(name)}
+          <NumberField
+            name={name}
+            value={parameters[name]}
+            isMissing={missing.includes(name)}
             placeholder={about.constants[name] === null ? "any" : about.constants[name]?.toString()}
-            value={parameters[name] ?? ""}
-            onInput={({ currentTarget: { valueAsNumber: value } }) =>
-              set({
-                parameters: withValue(parameters, name, Number.isSafeInteger(value) ? value : undefined),
-              })
-            }
+            onValue={(value) => set({ parameters: withValue(parameters, name, value) })}
           />
           {missing.includes(name) && <b class="violation"> ← enter a value</b>}
         </label>
@@ -75,6 +71,40 @@ export function SettingsView({ model, about, onModel }: Props) {
         );
       })}
     </div>
+  );
+}
+
+interface NumberFieldProps {
+  name: string;
+  value: number | undefined;
+  isMissing: boolean;
+  placeholder: string | undefined;
+  onValue: (value: number | undefined) => void;
+}
+
+/** A field for an integer. Other text stays as it was typed, is marked, and counts as no value. */
+function NumberField({ name, value, isMissing, placeholder, onValue }: NumberFieldProps) {
+  const [typed, setTyped] = useState("");
+  const integerOf = (text: string) =>
+    text !== "" && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
+  // The value may also change elsewhere, as by Revert.
+  const text = integerOf(typed) === value ? typed : String(value ?? "");
+  const isInvalid = text !== "" && value === undefined;
+  return (
+    <>
+      <input
+        aria-label={`Parameter ${name}`}
+        type="number"
+        aria-invalid={isMissing || isInvalid}
+        placeholder={placeholder}
+        value={text}
+        onInput={({ currentTarget }) => {
+          setTyped(currentTarget.value);
+          onValue(integerOf(currentTarget.value));
+        }}
+      />
+      {isInvalid && <b class="violation"> ← not an integer, so it is ignored</b>}
+    </>
   );
 }
 

@@ -1,5 +1,5 @@
 /** The view of one model: the editor on one side, the results on the other. */
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Example, ModelText } from "../api";
 import { Editor } from "../editor/Editor";
 import { Button } from "../parts/controls";
@@ -36,6 +36,15 @@ export function Workspace({ example, onFileText }: Props) {
   useLayoutEffect(() => void scrollTo(0, 0), []);
   const [failure, setFailure] = useStateOf<Error | undefined>(model, undefined);
   const [link, setLink] = useStateOf<string | null>(model, null);
+  const isSaving = useRef(false);
+  /** Ignores the second click of a double click, whose request would conflict with the first. */
+  function saveOnce() {
+    if (isSaving.current) return;
+    isSaving.current = true;
+    save()
+      .catch(setFailure)
+      .finally(() => (isSaving.current = false));
+  }
   async function save() {
     const { signal } = new AbortController();
     const before = example.model.text;
@@ -64,7 +73,7 @@ export function Workspace({ example, onFileText }: Props) {
           <Button
             class="primary"
             isDisabled={edits.hasConflict || hasSameText(model, example.model)}
-            onClick={() => save().catch(setFailure)}
+            onClick={saveOnce}
           >
             Save
           </Button>

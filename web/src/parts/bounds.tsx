@@ -16,6 +16,12 @@ export function boundsOf(types: Bound[], chosen?: Bounds | null): Bounds | undef
   return { ...Object.fromEntries(types.map(({ name, max }) => [name, max ?? DEFAULT_BOUND])), ...chosen };
 }
 
+function labelOf({ name, is_natural, is_integer, is_length }: Bound): string {
+  if (is_length) return "Sequences up to length";
+  if (is_natural) return `${name} up to`;
+  return is_integer ? `${name} within ±` : `Values of ${name}`;
+}
+
 interface Props {
   types: Bound[];
   chosen: Bounds | null | undefined;
@@ -28,9 +34,9 @@ export function BoundControls({ types, chosen, onBounds }: Props) {
   if (!bounds) return null;
   return (
     <>
-      {types.map(({ name, is_natural, is_integer, max }) => (
+      {types.map(({ name, is_natural, is_integer, max }, index) => (
         <NumberChoice
-          label={is_natural ? `${name} up to` : is_integer ? `${name} within ±` : `Values of ${name}`}
+          label={labelOf(types[index]!)}
           value={bounds[name]!}
           among={around(Math.max(bounds[name]!, max ?? 0)).slice(is_natural || is_integer ? 0 : 1)}
           choose={(bound) => onBounds({ ...bounds, [name]: bound })}

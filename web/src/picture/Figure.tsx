@@ -5,7 +5,7 @@ import { download } from "../util/download";
 import { reveal } from "../util/scroll";
 import { capitalized } from "../util/words";
 import { reflow } from "./reflow";
-import { keysOf, mark, paint, parse, serialize, smallestText, type Marks, type Paint } from "./svg";
+import { keysOf, mark, paint, parse, pinHeads, serialize, smallestText, type Marks, type Paint } from "./svg";
 
 /** A picture asks for enough room for text of this size. It shrinks further only to fit the width of its frame. */
 const MIN_TEXT_PX = 10;
@@ -46,6 +46,15 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
     mark(svg, marks);
   });
   useLayoutEffect(() => reveal(box.current, ".is-lit"), [svg, marks.lit?.join()]);
+  useLayoutEffect(() => {
+    const paper = box.current;
+    if (!svg || !paper || picture.kind !== "chart") return;
+    const pin = () => pinHeads(svg, paper);
+    pin();
+    // Scroll events do not bubble, and those of every ancestor matter.
+    addEventListener("scroll", pin, { capture: true });
+    return () => removeEventListener("scroll", pin, { capture: true });
+  }, [svg, isZoomed]);
 
   const title = capitalized(picture.title);
   if (!svg || !size)

@@ -4,6 +4,9 @@ import DOMPurify from "dompurify";
 /** The number of characters for which a picture has room in the value of a set. */
 const MAX_VALUE = 72;
 
+/** The distance between the top of a frame and the heads that are pinned to it. */
+const PIN_MARGIN_PX = 2;
+
 /** The picture keys to highlight, by CSS class. */
 export type Marks = Partial<Record<(typeof MARKS)[number], string[]>>;
 const MARKS = ["lit", "here", "changed", "witness", "enabled", "pointed"] as const;
@@ -69,6 +72,29 @@ export function paint(svg: Element, paints: Paint[]): void {
   }
 }
 
+/** Keeps the heads of a chart's lifelines at the visible top of `frame`, as copies that are drawn above the rest. */
+export function pinHeads(svg: SVGSVGElement, frame: Element): void {
+  svg.querySelector(".pinned")?.remove();
+  const heads = [...svg.querySelectorAll(".life > .head")];
+  const scale = svg.getScreenCTM()?.d;
+  if (!heads[0] || !scale) return;
+  const head = heads[0].getBoundingClientRect();
+  const { top, bottom } = frame.getBoundingClientRect();
+  // The controls of a run stick to the top of the window, where they may cover the frame.
+  const covers = [...document.querySelectorAll(".player")].map(
+    (player) => player.getBoundingClientRect().bottom,
+  );
+  const visibleTop = Math.max(top, ...covers.filter((edge) => edge + 2 * head.height < bottom));
+  const hidden = visibleTop + PIN_MARGIN_PX - head.top;
+  if (hidden <= 0) return;
+
+  const pinned = document.createElementNS(svg.namespaceURI, "g");
+  pinned.setAttribute("class", "pinned");
+  pinned.setAttribute("transform", `translate(0 ${hidden / scale})`);
+  pinned.append(...heads.map((head) => head.cloneNode(true)));
+  heads[0].parentElement?.parentElement?.append(pinned);
+}
+
 /** Serializes the picture as it currently looks, with the styles of its highlights inlined. */
 export function serialize(svg: SVGSVGElement): string {
   const copy = svg.cloneNode(true) as SVGSVGElement;
@@ -82,7 +108,7 @@ export function serialize(svg: SVGSVGElement): string {
     }
   });
   copy
-    .querySelectorAll(".halo, :is(.reference, .waits)[data-key]:not(.is-here)")
+    .querySelectorAll(".halo, .pinned, :is(.reference, .waits)[data-key]:not(.is-here)")
     .forEach((hidden) => hidden.remove());
   return new XMLSerializer().serializeToString(copy);
 }

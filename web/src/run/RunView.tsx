@@ -85,15 +85,18 @@ function LastStep({ snapshot: { step, rows, frame } }: { snapshot: Snapshot }) {
         <span class="faint"> line&nbsp;{frame.line}</span>
       )}
       {!step && <InitialValues rows={rows} />}
-      {rows.map(
-        ({ variable, value, before }) =>
-          before !== undefined && (
-            <p>
-              <Breakable text={nameOf(variable)} />: <span class="faint">{String(before)}</span> →{" "}
-              {String(value)}
-            </p>
-          ),
-      )}
+      {frame.effects.map(({ variable, operator, text }) => (
+        <p>
+          <Breakable text={nameOf(rows[variable]!.variable)} />
+          {operator === "=" ? (
+            <>
+              : <span class="faint">{String(rows[variable]!.before)}</span> → {text}
+            </>
+          ) : (
+            ` ${operator} ${text}`
+          )}
+        </p>
+      ))}
       {frame.violated.map((text) => (
         <p class="violation">
           ✗ <Prose text={text} />

@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Step, Trace } from "../api";
+import type { Effect, Step, Trace } from "../api";
 import { Breakable } from "../parts/Breakable";
 import { reveal } from "../util/scroll";
-import { effectsOf, isInLoop } from "./snapshot";
+import { describeEffects, isInLoop } from "./snapshot";
 import type { Positioned } from "./Player";
 
 /** The maximum number of steps listed before and after the current one. */
@@ -35,7 +35,12 @@ export function StepList({ run, position, onPosition }: Positioned) {
               tabIndex={index === position ? 0 : -1}
               onClick={() => onPosition(index)}
             >
-              <span class="faint">{index}</span> {step ? <StepText step={step} trace={run.trace} /> : "start"}
+              <span class="faint">{index}</span>{" "}
+              {step ? (
+                <StepText step={step} effects={run.frames[index]!.effects} trace={run.trace} />
+              ) : (
+                "start"
+              )}
             </button>
           </li>
         ))}
@@ -43,16 +48,22 @@ export function StepList({ run, position, onPosition }: Positioned) {
   );
 }
 
-export function StepText({ step, trace }: { step: Step; trace: Trace | undefined }) {
-  const effects = effectsOf(step, trace?.variables ?? []);
+interface StepTextProps {
+  step: Step;
+  effects: Effect[];
+  trace: Trace | undefined;
+}
+
+export function StepText({ step, effects, trace }: StepTextProps) {
+  const phrases = describeEffects(effects, trace?.variables ?? []);
   return (
     <span>
       {step.label}{" "}
       <span class="faint effect">
-        {effects.map((effect, index) => (
+        {phrases.map((phrase, index) => (
           <>
             <span class="phrase">
-              <Breakable text={index + 1 < effects.length ? `${effect},` : effect} />
+              <Breakable text={index + 1 < phrases.length ? `${phrase},` : phrase} />
             </span>{" "}
           </>
         ))}

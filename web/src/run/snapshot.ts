@@ -1,5 +1,5 @@
 /** The state of a run after a given number of steps. */
-import type { Run, Step, Trace, Value } from "../api";
+import type { Effect, Run, Step, Trace, Value } from "../api";
 import type { Marks, Paint } from "../picture/svg";
 
 type Variable = Trace["variables"][number];
@@ -62,11 +62,13 @@ export function snapshotOf(run: Run, position: number): Snapshot {
 export const nameOf = ({ agent, name }: Variable) =>
   [agent, name].filter(Boolean).join(name?.includes(" ") ? ", " : ".");
 
-/** Formats the changes of a step one by one, without internal variables. */
-export const effectsOf = ({ changes }: Step, variables: Variable[]) =>
-  changes.flatMap(({ variable, value }) => {
+/** Formats the effects of a step one by one, without internal variables. */
+export const describeEffects = (effects: Effect[], variables: Variable[]) =>
+  effects.flatMap(({ variable, operator, text }) => {
     const changed = variables[variable];
-    return changed && !changed.internal ? `${nameOf(changed)} → ${value}` : [];
+    return changed && !changed.internal
+      ? `${nameOf(changed)} ${operator === "=" ? "→" : operator} ${text}`
+      : [];
   });
 
 /** Returns the length of the prefix of a lasso, or null for a finite run. */

@@ -16,7 +16,9 @@ interface Props {
 
 /** The architecture with a chosen size and chosen bounds, and the automata. */
 export function Pictures({ model, sizes, defaultBounds }: Props) {
-  const [size, setSize] = useState<number>();
+  const [chosenSize, setSize] = useState<number>();
+  // An edit may remove the chosen size.
+  const size = sizes.find((size) => size === chosenSize);
   // These do not survive an edit, which may rename the types.
   const [counts, setCounts] = useStateOf<Counts | undefined>(model, undefined);
   // The choice survives an edit, unless that changes the types or their default bounds.

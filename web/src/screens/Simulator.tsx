@@ -9,6 +9,7 @@ import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
 import { StepText } from "../run/StepList";
 import { useLoad, useStateOf } from "../util/hooks";
+import { formatSettings } from "../util/settings";
 import { stem } from "../util/words";
 import { shortened, useSimulation, type Simulation } from "./useSimulation";
 
@@ -21,15 +22,28 @@ interface TraceFile {
   text: string;
 }
 
-/** Parses a trace. The server checks its contents. */
+/** The part of the output of `--json` that has traces. */
+interface Report {
+  results: ({ trace?: Trace | null } | null)[];
+}
+
+/** Parses a trace, or takes the first one from the output of `--json`. The server checks its contents. */
 function traceOf({ name, text }: TraceFile): Trace {
-  let trace: Trace | null;
+  const notATrace = (reason: string) => new Error(`\`${name}\` is not a trace: ${reason}.`);
+  let document: Trace | Report | null;
   try {
-    trace = JSON.parse(text);
+    document = JSON.parse(text);
   } catch {
-    throw new Error(`\`${name}\` is not a trace: it is not JSON.`);
+    throw notATrace("it is not JSON");
   }
-  if (trace === null) throw new Error(`\`${name}\` is not a trace: it is empty.`);
+  if (document === null) throw notATrace("it is empty");
+  if (typeof document !== "object") return document;
+  if ("states" in document) throw notATrace("it is in ITF, which only `paramcheck replay` reads");
+  if (!("results" in document)) return document;
+
+  const results = Array.isArray(document.results) ? document.results : [];
+  const trace = results.find((result) => result?.trace)?.trace;
+  if (!trace) throw notATrace("none of its results has a counterexample");
   return trace;
 }
 
@@ -130,6 +144,7 @@ export function Simulator({
       <Loaded from={whole} doing="Starting">
         {({ run, chosen }) => (
           <>
+            <OtherSettings model={model} trace={simulation.trace} />
             {chosen.length > 0 && <p class="faint">{chosen.join("; ")}</p>}
             {run ? (
               <RunView run={run} position={position} onPosition={setPosition} marks={marks} onPick={pick}>
@@ -147,6 +162,17 @@ export function Simulator({
         {run && <TraceButton run={run} name={stem(model.name)} />}
       </div>
     </>
+  );
+}
+
+/** Points out that an opened trace has its own settings, to which the verdicts do not apply. */
+function OtherSettings({ model, trace }: { model: ModelText; trace: Trace | null | undefined }) {
+  const settings = trace ? formatSettings({ ...model, settings: trace.settings }) : "";
+  if (settings === "" || settings === formatSettings(model)) return null;
+  return (
+    <p class="notice">
+      This run has the settings of its trace: <code>{settings}</code>
+    </p>
   );
 }
 
@@ -201,7 +227,7 @@ function Choices({
                   onFocus={() => onPoint(step)}
                   onBlur={() => onPoint(null)}
                 >
-                  <StepText step={step} trace={run?.trace} />
+                  <StepText step={step} effects={step.effects} trace={run?.trace} />
                 </button>
               </li>
             ),

@@ -51,6 +51,13 @@ be an expression about the state after the step, and in R-CHECK about the step.
 pub enum Effect {
     /// Show this text.
     Show(String),
+    /// Show this text. The command has failed, so a script cannot rely on the position.
+    Fail {
+        /// The output of the command, with the reason.
+        text: String,
+        /// The limit that was reached, if that is the reason.
+        stop: Option<Stop>,
+    },
     /// Write a trace to a file.
     Save {
         /// The file's name.
@@ -137,9 +144,12 @@ impl<'a> CommandInterpreter<'a> {
             "q" | "quit" | "exit" => Ok(Effect::Quit),
             "load" => path(rest).map(Effect::Load),
             "s" | "save" => self.save(rest),
+            "take" | "until" if rest.is_empty() => reject("expected a condition; see `help`"),
+            "r" | "random" => count(rest).and_then(|steps| self.walk(steps, None)),
+            "until" => self.walk(MAX_UNTIL, Some(rest)),
             _ => self.execute(word, rest).map(Effect::Show),
         };
-        effect.unwrap_or_else(|halt| Effect::Show(printable::escape(&halt.to_string()) + "\n"))
+        effect.unwrap_or_else(|halt| failure(printable::escape(&halt.to_string()) + "\n", &halt))
     }
 
     fn execute(&mut self, word: &str, rest: &str) -> Result<String, Halt> {
@@ -157,9 +167,6 @@ impl<'a> CommandInterpreter<'a> {
             "g" | "goto" => {
                 self.go_to(rest.parse().or_else(|_| reject("expected a step number, as in `goto 3`"))?)
             }
-            "r" | "random" => self.walk(count(rest)?, None),
-            "take" | "until" if rest.is_empty() => reject("expected a condition; see `help`"),
-            "until" => self.walk(MAX_UNTIL, Some(rest)),
             "take" => {
                 let numbers = self.satisfying(rest)?;
                 let chosen = self.random.below(numbers.len() as u64) as usize;
@@ -219,12 +226,13 @@ impl<'a> CommandInterpreter<'a> {
     }
 
     /// Takes up to `steps` random steps. Stops at the first step that satisfies `condition` or, if there is
-    /// no condition, at the first new violation.
-    fn walk(&mut self, steps: usize, condition: Option<&str>) -> Result<String, Halt> {
+    /// no condition, at the first new violation. It fails if a condition stays unsatisfied, or at a limit.
+    fn walk(&mut self, steps: usize, condition: Option<&str>) -> Result<Effect, Halt> {
         let mut text = String::new();
         let mut violated = self.violated()?;
         let mut stop_reason =
             condition.map(|_| format!("no step satisfied the condition in {}", plural(steps, "step")));
+        let mut limit = None;
         let first = self.simulator.position();
         for _ in 0..steps {
             let is_done = self.random_step(condition).and_then(|is_met| {
@@ -235,6 +243,9 @@ impl<'a> CommandInterpreter<'a> {
                 text += &self.position();
             }
             if is_done != Ok(false) {
+                if let Err(Halt::Stopped(stop)) = is_done {
+                    limit = Some(stop);
+                }
                 stop_reason = is_done.err().map(|halt| format!("stopped: {halt}"));
                 break;
             }
@@ -242,8 +253,10 @@ impl<'a> CommandInterpreter<'a> {
         if self.simulator.position() - first > MAX_PRINTED {
             text += &format!("…\n{}", self.position());
         }
+        let has_failed = limit.is_some() || condition.is_some() && stop_reason.is_some();
         text.extend(stop_reason.map(|stop_reason| printable::escape(&stop_reason) + "\n"));
-        Ok(text + &self.continuations().unwrap_or_else(|halt| format!("{halt}\n")))
+        text += &self.continuations().unwrap_or_else(|halt| format!("{halt}\n"));
+        Ok(if has_failed { Effect::Fail { text, stop: limit } } else { Effect::Show(text) })
     }
 
     /// Takes a random step, and returns whether it satisfies `condition`.
@@ -333,7 +346,7 @@ impl<'a> CommandInterpreter<'a> {
         };
         let effect = match self.simulator.values() {
             Some(values) if position > self.simulator.choices() => {
-                text::changes(self.simulator.variables(), &[], &values, &step, self.margins.indented(4))
+                text::changes(self.simulator.variables(), &values, &step, self.margins.indented(4))
             }
             _ => self.state(false),
         };
@@ -359,6 +372,11 @@ impl<'a> CommandInterpreter<'a> {
         }
         Ok(text + &self.enabled(MAX_LISTED)?)
     }
+}
+
+fn failure(text: String, halt: &Halt) -> Effect {
+    let stop = if let Halt::Stopped(stop) = halt { Some(*stop) } else { None };
+    Effect::Fail { text, stop }
 }
 
 fn reject<T>(message: &str) -> Result<T, Halt> {

@@ -6,6 +6,9 @@
 //! with typed commands. [`text`] formats the results. The counterexamples of engines go through
 //! [`confirm()`], and their small proofs through [`recheck`].
 //!
+//! Three parts connect a model to its implementation: [`Sampling`] draws runs for tests, [`LogCheck`] searches for a run that
+//! matches a log, and [`itf`] is the format of both.
+//!
 //! This crate depends on no particular language and performs no I/O.
 
 mod certify;
@@ -15,9 +18,12 @@ mod confirm;
 mod declaration;
 pub mod editor;
 pub mod interpreter;
+pub mod itf;
 mod load;
+mod log;
 pub mod recheck;
 mod replay;
+mod sample;
 pub mod schedule;
 mod select;
 pub mod text;
@@ -31,6 +37,8 @@ pub use check::{
 pub use confirm::{Confirmed, Ending, Guided, Outline, RuntimeError, confirm};
 pub use declaration::Declaration;
 pub use load::{language_of, load, matches_extension, parse_parameter, require, validate, validate_settings};
+pub use log::{LogCheck, LogOutcome};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};
+pub use sample::{Sampled, Sampling};
 pub use select::{Problem, Request, Selected, defaults, property, select};
 pub use walk::{Walk, violated, with_simulator};

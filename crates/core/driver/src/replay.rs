@@ -33,7 +33,7 @@ pub fn record<S: Semantics>(
     for step in &run.steps {
         budget.check()?;
         let next = semantics.apply(&state, step)?;
-        steps.push(Step { event: semantics.event(&state, step), changes: semantics.changes(&state, &next) });
+        steps.push(describe(semantics, &state, step, &next));
         state = next;
     }
     let initial = semantics.values(&run.initial);
@@ -48,6 +48,13 @@ pub fn record<S: Semantics>(
         stuck,
         ..semantics.header()
     })
+}
+
+/// Returns a step between two states as a trace has it.
+pub(crate) fn describe<S: Semantics>(semantics: &S, from: &S::State, step: &S::Step, to: &S::State) -> Step {
+    let changes = semantics.changes(from, to);
+    let usage = semantics.usage(from, step, &changes);
+    Step { event: semantics.event(from, step), changes, call: semantics.call(from, step), usage }
 }
 
 /// Reconstructs the run that a trace records.

@@ -20,7 +20,7 @@ use paramcheck_interface::{
 use paramcheck_text::counts::{decimal, grouped, plural};
 use paramcheck_text::printable;
 pub(crate) use trace::{changes, state, waits};
-pub use trace::{detail_row, end, length, trace};
+pub use trace::{detail_row, end, last_steps, length, trace};
 pub use words::{progress, time};
 pub use wrap::DEFAULT_WIDTH;
 pub(crate) use wrap::Margins;

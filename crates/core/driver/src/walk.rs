@@ -4,12 +4,14 @@ use std::ops::Range;
 
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_interface::{
-    Bug, Enabled, End, Event, Failure, Halt, Mismatch, Model, Property, PropertyId, Run, Semantics,
-    Simulator, Start, Step, Stuck, Trace, Truth, Value, Variable,
+    Bound, Bug, Enabled, End, Event, Failure, Followed, Halt, Log, Mismatch, Model, Property, PropertyId,
+    Run, Semantics, Simulator, Start, Step, Stuck, Trace, Truth, Value, Variable,
 };
 
-use crate::replay::{Recorded, end_in, mismatch, record, replay};
+use crate::replay::{Recorded, describe, end_in, mismatch, record, replay};
+use crate::{log, sample};
 
 /// The number of steps between two stored states.
 const CHECKPOINT_INTERVAL: usize = 1_024;
@@ -144,10 +146,16 @@ impl<S: Semantics> Walk<S> {
 
     /// Makes `to` the current state. It is the state after `count` steps, and `from` is its predecessor.
     fn arrive(&mut self, count: usize, from: &S::State, to: S::State) {
-        let event = self.semantics.event(from, &self.steps[count - 1]);
-        self.last = Some(Step { event, changes: self.semantics.changes(from, &to) });
+        self.last = Some(describe(&self.semantics, from, &self.steps[count - 1], &to));
         self.keep(count, &to);
         (self.current, self.position) = (Start::State(to), self.choices.len() + count);
+    }
+
+    /// Replaces the recorded run, and moves to its end.
+    fn replace(&mut self, Run { initial, steps, end }: Run<S::State, S::Step>) -> Result<(), Halt> {
+        (self.choices, self.steps, self.end) = (Vec::new(), steps, end);
+        (self.checkpoints, self.current, self.position) = (vec![initial.clone()], Start::State(initial), 0);
+        self.go_to(self.steps.len())
     }
 
     fn nth(&mut self, number: u64) -> Result<S::Step, Halt> {
@@ -182,6 +190,14 @@ fn no_such_step(number: u64) -> Halt {
 }
 
 impl<S: Semantics> Simulator for Walk<S> {
+    fn header(&self) -> Trace {
+        self.semantics.header()
+    }
+
+    fn bounds(&self) -> Vec<Bound> {
+        self.semantics.bounds()
+    }
+
     fn variables(&self) -> &[Variable] {
         &self.variables
     }
@@ -270,16 +286,24 @@ impl<S: Semantics> Simulator for Walk<S> {
             _ => self.start_after(&choices)?,
         };
         let event = choices.last().map(|(variable, value)| self.choice(*variable, value));
-        (self.last, self.position) = (event.map(|event| Step { event, changes: Vec::new() }), position);
+        (self.last, self.position) = (event.map(|event| Step { event, ..Step::default() }), position);
         Ok(())
     }
 
     fn load(&mut self, trace: &Trace, budget: &Budget) -> Result<(), Mismatch> {
-        let Run { initial, steps, end } = replay(&mut self.semantics, trace, budget)?;
-        (self.choices, self.steps, self.end) = (Vec::new(), steps, end);
-        (self.checkpoints, self.current, self.position) = (vec![initial.clone()], Start::State(initial), 0);
+        let run = replay(&mut self.semantics, trace, budget)?;
         self.is_loaded = true;
-        self.go_to(self.steps.len()).map_err(|halt| mismatch(0, halt))
+        self.replace(run).map_err(|halt| mismatch(0, halt))
+    }
+
+    fn draw(&mut self, steps: usize, random: &mut Random, budget: &Budget) -> Result<(), Halt> {
+        let run = sample::random_run(&mut self.semantics, self.variables.len(), steps, random, budget)?;
+        self.is_loaded = false;
+        self.replace(run)
+    }
+
+    fn follow(&mut self, log: &Log, kept: usize, budget: &Budget) -> Result<Followed, Halt> {
+        log::search::follow(&mut self.semantics, &self.variables, log, kept, budget)
     }
 
     fn save(&mut self, property: Option<&Property>, budget: &Budget) -> Result<Trace, Halt> {

@@ -12,6 +12,7 @@ mod failure;
 mod family;
 pub mod host;
 mod language;
+mod log;
 mod model;
 mod options;
 mod result;
@@ -25,11 +26,13 @@ pub use family::{
     InvariantMember, ListedInstance, ProverVerdict, Repair, Selection, SizeCount, Validation,
 };
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
+pub use log::{Candidates, Followed, Gaps, Log, LogEnding, LogEntry, Wanted};
 pub use model::{
     About, Checker, Decided, Defined, Inclusion, Kind, Model, Picture, Property, PropertyId, StateSpace,
     Summary, Vacuity, WithSimulator,
 };
 pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
+pub use paramcheck_text::value::{Field, Value};
 pub use result::{
     Advice, Assumption, Bound, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope,
     Status, Symbolic, Unknown, Verdict,
@@ -37,5 +40,6 @@ pub use result::{
 pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};
 pub use settings::{Fairness, Schedule, Settings};
 pub use trace::{
-    Change, Contents, End, Event, FalseConjunct, Form, Participant, Step, Stuck, Trace, Value, Variable, Wait,
+    Access, Call, Change, Contents, End, Event, FalseConjunct, Form, Participant, Selector, Step, Stuck,
+    Trace, Transfer, Update, Usage, Variable, Wait,
 };

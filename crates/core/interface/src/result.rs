@@ -203,8 +203,8 @@ pub struct Bound {
     pub is_natural: bool,
     /// Whether its values are the integers, whose bound also applies below 0. A type that is neither is opaque.
     pub is_integer: bool,
-    /// Whether the model uses these numbers only for sequences. That affects only the wording.
-    #[serde(skip)]
+    /// Whether the model uses these numbers only for sequences. That affects only the wording. Absent if false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_length: bool,
     /// The greatest number, or the number of opaque values; absent if the type is unbounded.
     pub max: Option<usize>,

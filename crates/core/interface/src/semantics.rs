@@ -6,9 +6,11 @@ use std::hash::Hash;
 use std::ops::Range;
 
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 
 use crate::{
-    Change, End, Event, Failure, FalseConjunct, Property, PropertyId, Step, Stuck, Trace, Value, Variable,
+    Bound, Call, Candidates, Change, End, Event, Failure, FalseConjunct, Followed, Gaps, Log, Property,
+    PropertyId, Step, Stuck, Trace, Usage, Value, Variable, Wanted,
 };
 
 /// The operational semantics of one system, as its language defines it. It never uses an engine's packed
@@ -24,6 +26,11 @@ pub trait Semantics {
 
     /// Returns a trace that has only the language, settings, instance and variables filled in.
     fn header(&self) -> Trace;
+
+    /// Returns the bound of each infinite type in this system.
+    fn bounds(&self) -> Vec<Bound> {
+        Vec::new()
+    }
 
     /// Sets the step bound under which [`Semantics::judge`] evaluates properties. Replay passes
     /// [`Trace::max_steps`]. By default, a bound is rejected.
@@ -49,6 +56,16 @@ pub trait Semantics {
     /// Returns the observable part of a step.
     fn event(&self, from: &Self::State, step: &Self::Step) -> Event;
 
+    /// Returns the action of a step, with its arguments. By default, the label is the action.
+    fn call(&self, from: &Self::State, step: &Self::Step) -> Call {
+        Call { action: self.event(from, step).label, arguments: Vec::new() }
+    }
+
+    /// Returns the parts of the state that a step uses, given its `changes`. By default, none are reported.
+    fn usage(&self, _from: &Self::State, _step: &Self::Step, _changes: &[Change]) -> Usage {
+        Usage::default()
+    }
+
     /// Returns the picture keys of the agents' current control locations.
     fn locations(&self, _state: &Self::State) -> Vec<String> {
         Vec::new()
@@ -70,6 +87,32 @@ pub trait Semantics {
     /// changes. Override this method if there can be too many steps to list.
     fn matching(&mut self, state: &Self::State, _wanted: &Step) -> Result<Vec<Self::Step>, Halt> {
         Ok(self.enabled(state, 0..u64::MAX)?.steps)
+    }
+
+    /// Draws an enabled step without listing all of them, if the language can. Its lack shows nothing.
+    fn draw(&mut self, _state: &Self::State, _random: &mut Random) -> Result<Option<Self::Step>, Halt> {
+        Ok(None)
+    }
+
+    /// Prepares the search for a run that matches `log`. Returns the reasons why [`Semantics::initial`] may not offer
+    /// every initial state that has the `chosen` values.
+    fn begin_log(&mut self, _log: &Log, _chosen: &[Option<Value>]) -> Gaps {
+        Gaps::default()
+    }
+
+    /// Returns the enabled steps that might match an entry of a log; the caller then compares calls and values. Override
+    /// this method if [`Semantics::enabled`] is slow, or may omit steps of the model.
+    fn candidates(
+        &mut self,
+        state: &Self::State,
+        _wanted: Wanted<'_>,
+    ) -> Result<Candidates<Self::Step>, Halt> {
+        Ok(Candidates { steps: self.enabled(state, 0..u64::MAX)?.steps, gaps: Gaps::default() })
+    }
+
+    /// Explains in a phrase why no enabled step has the action and the arguments of an entry, if the language can.
+    fn obstacle(&mut self, _state: &Self::State, _wanted: Wanted<'_>) -> Result<Option<String>, Halt> {
+        Ok(None)
     }
 
     /// Whether a state without enabled steps is a proper termination rather than a deadlock.
@@ -280,6 +323,10 @@ pub enum Mismatch {
 /// Until all initial values are chosen, the enabled steps are the possible values of the next variable.
 /// Methods return [`Halt`] if the request is invalid, the model has a runtime error or a limit is reached.
 pub trait Simulator {
+    /// See [`Semantics::header`].
+    fn header(&self) -> Trace;
+    /// See [`Semantics::bounds`].
+    fn bounds(&self) -> Vec<Bound>;
     /// Returns the variables of a state.
     fn variables(&self) -> &[Variable];
     /// Returns the current values, or `None` until all initial values are chosen.
@@ -303,6 +350,10 @@ pub trait Simulator {
     fn go_to(&mut self, position: usize) -> Result<(), Halt>;
     /// Replaces the recorded run by replaying a trace, and moves to its end.
     fn load(&mut self, trace: &Trace, budget: &Budget) -> Result<(), Mismatch>;
+    /// Replaces the recorded run by a random one of at most this number of `steps`, and moves to its end.
+    fn draw(&mut self, steps: usize, random: &mut Random, budget: &Budget) -> Result<(), Halt>;
+    /// Searches for a run that matches a log. The result has at most the last `kept` steps of it.
+    fn follow(&mut self, log: &Log, kept: usize, budget: &Budget) -> Result<Followed, Halt>;
     /// Returns the trace up to the current position.
     fn save(&mut self, property: Option<&Property>, budget: &Budget) -> Result<Trace, Halt>;
     /// See [`Semantics::violates`].

@@ -1,9 +1,15 @@
 //! Traces: recorded runs of a model, in one format for all languages.
+//!
+//! A trace file stores what replay needs, with each [`Value`] as a Boolean, an integer or a text. The fields that serde skips,
+//! and the structure of the values, come from the semantics: a trace has them once it is recorded or replayed.
+
+mod stored;
 
 use std::fmt;
 use std::sync::Arc;
 
 use paramcheck_text::source::Span;
+use paramcheck_text::value::{Field, Value};
 use serde::{Deserialize, Serialize};
 
 use crate::{Property, Settings};
@@ -27,6 +33,8 @@ pub struct Trace {
     /// The variables of a state.
     pub variables: Vec<Variable>,
     /// The initial value of each variable.
+    #[serde(with = "stored::list")]
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<stored::Stored>"))]
     pub initial: Vec<Value>,
     /// The steps.
     pub steps: Vec<Step>,
@@ -134,6 +142,24 @@ pub struct Variable {
     /// The role of the value in a sequence chart.
     #[serde(skip)]
     pub contents: Contents,
+    /// The place of the variable in a state that is nested as in the model, such as `Node`, `Node#1`, `log`, `2` and `term`.
+    /// If it is empty, the agent and the name are the place.
+    #[serde(skip)]
+    pub path: Vec<Selector>,
+}
+
+/// One level of a [path](Variable::path).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Selector {
+    /// A variable, a field, or a type of agents.
+    Name(String),
+    /// An index of an array, or one of the agents of a type.
+    Index(Value),
+}
+
+impl Variable {
+    /// The name of a control state in a [path](Variable::path).
+    pub const STATE: &str = "state";
 }
 
 /// The kinds of values that a sequence chart distinguishes.
@@ -165,31 +191,8 @@ impl fmt::Display for Variable {
     }
 }
 
-/// The value of a variable.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(untagged)]
-pub enum Value {
-    /// A Boolean.
-    Bool(bool),
-    /// An integer.
-    Int(i64),
-    /// Any other value, in the model's syntax: a control state, a process term or `undef`.
-    Text(String),
-}
-
-impl fmt::Display for Value {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Value::Bool(value) => value.fmt(formatter),
-            Value::Int(value) => value.fmt(formatter),
-            Value::Text(value) => value.fmt(formatter),
-        }
-    }
-}
-
 /// A step of a trace.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Step {
     /// The action and its participants.
@@ -197,9 +200,103 @@ pub struct Step {
     pub event: Event,
     /// The new values of the variables that change, in ascending order of index.
     pub changes: Vec<Change>,
+    /// The action and its arguments, as data.
+    #[serde(skip)]
+    pub call: Call,
+    /// The parts of the state that the step uses.
+    #[serde(skip)]
+    pub usage: Usage,
+}
+
+/// Compares only the fields that a trace file stores.
+impl PartialEq for Step {
+    fn eq(&self, other: &Self) -> bool {
+        self.event == other.event && self.changes == other.changes
+    }
+}
+
+/// An action with its arguments. Tests are driven by calls, and logs consist of them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Call {
+    /// The name of the action.
+    pub action: String,
+    /// The arguments, by the names of the parameters.
+    pub arguments: Vec<Field>,
+}
+
+impl fmt::Display for Call {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let arguments: Vec<_> = self.arguments.iter().map(Field::to_string).collect();
+        write!(formatter, "{}({})", self.action, arguments.join(", "))
+    }
+}
+
+/// The parts of the state that a step uses. Only a language with sets or queues reports them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Usage {
+    /// The indices of the variables that the step reads or assigns, in ascending order.
+    pub variables: Vec<usize>,
+    /// The members of sets and the elements of queues that it reads, removes and adds.
+    pub transfers: Vec<Transfer>,
+}
+
+/// An access of a step to one member of a set, or one element of a queue.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Transfer {
+    /// The index of the set or the queue among the trace's variables.
+    pub variable: usize,
+    /// The kind of access.
+    pub access: Access,
+    /// The member.
+    pub member: Value,
+}
+
+/// The kind of a [`Transfer`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Access {
+    /// The step relies on the presence of the member, and leaves it in the set.
+    Read,
+    /// It removes the member, or the first element of a queue.
+    Removed,
+    /// It adds a member that was absent, or appends an element.
+    Added,
+}
+
+/// A part of a [`Change`] as a reader sees it: `= 3`, `+= ack` or `-= {1, 2}`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Update {
+    /// `=`, `+=` or `-=`.
+    pub operator: &'static str,
+    /// The new value, or the members that a set gains or loses.
+    pub value: Value,
 }
 
 impl Step {
+    /// Describes one of the changes. A set shows only the members that it loses and gains.
+    pub fn updates(&self, change: &Change) -> Vec<Update> {
+        let mut updates = Vec::new();
+        if let Value::Set(_) = change.value {
+            for (operator, access) in [("-=", Access::Removed), ("+=", Access::Added)] {
+                let members: Vec<_> = self.members(change.variable, access).cloned().collect();
+                match &members[..] {
+                    [] => {}
+                    [member] => updates.push(Update { operator, value: member.clone() }),
+                    _ => updates.push(Update { operator, value: Value::Set(members.into()) }),
+                }
+            }
+        }
+        if updates.is_empty() {
+            updates.push(Update { operator: "=", value: change.value.clone() });
+        }
+        updates
+    }
+
+    /// Lists the members of a variable to which the step has this kind of access.
+    pub fn members(&self, variable: usize, access: Access) -> impl Iterator<Item = &Value> {
+        let transfers = self.usage.transfers.iter();
+        transfers.filter(move |it| it.variable == variable && it.access == access).map(|it| &it.member)
+    }
+
     /// Applies the changes to the values of all variables. Changes to variables that do not exist are skipped;
     /// replay rejects such a trace.
     pub fn apply(&self, values: &mut [Value]) {
@@ -218,6 +315,8 @@ pub struct Change {
     /// The index into the trace's variables.
     pub variable: usize,
     /// The value after the step.
+    #[serde(with = "stored")]
+    #[cfg_attr(feature = "schema", schemars(with = "stored::Stored"))]
     pub value: Value,
 }
 
@@ -242,9 +341,6 @@ pub struct Event {
     /// The picture keys of the elements that select this step when clicked.
     #[serde(skip)]
     pub handles: Vec<String>,
-    /// The indices of the sets that the step reads, among the trace's variables.
-    #[serde(skip)]
-    pub read_sets: Vec<usize>,
 }
 
 /// Compares only the fields that a trace file stores.

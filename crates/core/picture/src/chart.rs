@@ -4,6 +4,7 @@
 //! variables share the leftmost lifeline. The chart omits the middle of a long trace and, in a large system,
 //! the agents that take no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
 
+mod deliveries;
 mod messages;
 mod render;
 
@@ -11,10 +12,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_interface::{Contents, End, Event, Form, Kind, Property, Trace, Value};
+use paramcheck_interface::{Contents, End, Event, Form, Kind, Property, Step, Trace, Update, Value};
 use paramcheck_text::counts::plural;
 use rustc_hash::FxHashMap;
 
+use self::deliveries::{Delivery, deliveries};
 use crate::{Bound, MAX_LIFELINES, MAX_STEPS, TooLarge, font, layout};
 
 const STEPS: Bound =
@@ -78,6 +80,7 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
                 Some(reader.describe(agent, |variable| reader.is_control(variable)));
         }
     }
+    let deliveries = deliveries(trace);
     let order = order(&lifelines, &rows, reader.index.get("").copied(), style)?;
     notes.extend(order.iter().filter_map(|&agent| lifelines[agent].note.clone()));
     let idle = reader
@@ -88,7 +91,7 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
     if let count @ 1.. = idle.count() {
         notes.push(format!("{} not shown", plural(count, "idle agent")));
     }
-    Ok(Chart { trace, style, lifelines, index: reader.index, order, rows, notes }.render())
+    Ok(Chart { trace, style, lifelines, index: reader.index, order, rows, deliveries, notes }.render())
 }
 
 /// Returns the agents that witness a violation. A witness may also name a quantified variable, as in
@@ -118,7 +121,7 @@ pub fn violation(property: &Property) -> String {
 fn wrapped(text: &str) -> Vec<String> {
     let fits = |line: &str| line.trim_end().chars().count() <= font::MAX_NAME;
     let mut lines: Vec<String> = Vec::new();
-    for record in text.split_inclusive("}, ").flat_map(|part| part.split_inclusive(" = ")) {
+    for record in text.split_inclusive("}, ").flat_map(|part| part.split_inclusive("= ")) {
         let pieces = if fits(record) { vec![record] } else { record.split_inclusive(", ").collect() };
         for piece in pieces {
             match lines.last_mut().filter(|line| fits(&format!("{line}{piece}"))) {
@@ -153,6 +156,7 @@ struct Chart<'a> {
     /// The agents that are drawn, from left to right.
     order: Vec<usize>,
     rows: Vec<Row<'a>>,
+    deliveries: Vec<Delivery<'a>>,
     notes: Vec<String>,
 }
 
@@ -214,6 +218,8 @@ struct Agent<'a> {
 struct Reader<'a> {
     trace: &'a Trace,
     values: Vec<Value>,
+    /// The step that has led to these values, unless several have.
+    last: Option<&'a Step>,
     agents: Vec<Agent<'a>>,
     index: FxHashMap<&'a str, usize>,
 }
@@ -236,7 +242,7 @@ impl<'a> Reader<'a> {
                 agent.colors = variable.colors.to_vec();
             }
         }
-        Reader { trace, values: trace.initial.clone(), agents, index }
+        Reader { trace, values: trace.initial.clone(), last: None, agents, index }
     }
 
     fn is_control(&self, variable: usize) -> bool {
@@ -253,11 +259,25 @@ impl<'a> Reader<'a> {
             let value = &self.values[number];
             match &variable.name {
                 _ if variable.internal => {}
-                Some(name) => data.push(format!("{name} = {value}")),
+                Some(name) => {
+                    data.extend(
+                        self.updates(number).iter().map(|it| format!("{name} {} {}", it.operator, it.value)),
+                    );
+                }
                 None => control.push(value.to_string()),
             }
         }
         [control, data].iter().filter(|part| !part.is_empty()).map(|part| part.join(", ")).join(": ")
+    }
+
+    /// Describes the change of a variable in the last step, or else its value.
+    fn updates(&self, variable: usize) -> Vec<Update> {
+        let changed =
+            self.last.and_then(|step| Some((step, step.changes.iter().find(|it| it.variable == variable)?)));
+        match changed {
+            Some((step, change)) => step.updates(change),
+            None => vec![Update { operator: "=", value: self.values[variable].clone() }],
+        }
     }
 
     /// Like [`Reader::describe`], but gives each variable its own line if one line would be too long.
@@ -316,6 +336,7 @@ impl<'a> Reader<'a> {
     /// Applies `steps` and returns their row.
     fn row(&mut self, steps: Range<usize>, event: Option<&'a Event>) -> Row<'a> {
         let trace = self.trace;
+        self.last = event.and(trace.steps.get(steps.start));
         let mut old_values = BTreeMap::new();
         for change in trace.steps[steps.clone()].iter().flat_map(|step| &step.changes) {
             if let Some(value) = self.values.get_mut(change.variable) {

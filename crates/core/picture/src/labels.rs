@@ -112,6 +112,16 @@ impl Labels {
         self.placed.extend(self.best(lines, beside(curve, lines, outward, &positions)));
     }
 
+    /// Places a label on a curve, preferably near its start, or drops it if there is no room.
+    pub fn on_curve(&mut self, curve: Curve, lines: &[String]) {
+        const POSITIONS: u32 = 60;
+        let parameters = (1..POSITIONS).map(|step| f64::from(step) / f64::from(POSITIONS));
+        let candidates =
+            parameters.map(|t| Candidate { center: curve.at(t), penalty: 6.0 * (t - 0.35).abs() });
+        let label = self.best(lines, candidates);
+        self.placed.extend(label.filter(|label| self.overlap_cost(label.area) == 0));
+    }
+
     /// Places a label next to a point, roughly in the given direction.
     pub fn beyond(&mut self, from: Point, direction: Point, lines: &[String]) {
         let candidates = [0.0, 0.4, -0.4, 0.8, -0.8].map(|turn: f64| {

@@ -5,7 +5,7 @@
 //! - Messages: [`diagnostic`] defines and renders messages with stable codes. [`printable`] makes untrusted
 //!   text safe to print.
 //! - Output: [`document`] is a pretty printer that keeps comments. [`names`], [`comment`] and [`dot`] help to
-//!   generate text in other languages, and [`columns`] aligns tables.
+//!   generate text in other languages, and [`columns`] aligns tables. [`value`] has the values of traces.
 //!
 //! This crate defines no language or model. It takes text as strings and returns tokens, diagnostics and
 //! rendered messages; it never reads files or prints.
@@ -34,9 +34,9 @@ pub mod diagnostic;
 pub mod document;
 pub mod dot;
 pub mod line;
-pub mod list;
 pub mod names;
 pub mod nearest;
 pub mod printable;
 pub mod reading;
 pub mod source;
+pub mod value;

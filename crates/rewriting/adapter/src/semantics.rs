@@ -4,30 +4,34 @@
 
 mod calls;
 mod condition;
+mod data;
 mod invariants;
+mod logs;
 pub(crate) mod termination;
 pub(crate) mod unfair;
 pub(crate) mod validation;
+mod variables;
 pub(crate) mod waits;
 pub(crate) mod witnesses;
 
+use std::cell::OnceCell;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
+use paramcheck_base::random::Random;
 use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
-    Bug, Change, CheckResult, Contents, Decided, Detail, Enabled, End, Event, FalseConjunct, Form, Halt,
-    Participant, Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace, Truth, Value, Variable,
+    Bound, Bug, Call, Candidates, Change, CheckResult, Decided, Detail, Enabled, End, Event, FalseConjunct,
+    Form, Gaps, Halt, Log, Participant, Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace,
+    Truth, Usage, Value, Wanted,
 };
 use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State};
-use paramcheck_rewriting_protocol::model::{
-    Domain, Expr, ExprKind, Protocol, Statement, VariableId, is_same,
-};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Selection, Step, UNSET};
@@ -48,7 +52,9 @@ use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use self::condition::Condition;
+use self::logs::LogIndex;
 use self::validation::confirm;
+use self::variables::Variables;
 use self::waits::Explainer;
 use crate::model::instance::{WrittenRules, scope};
 use crate::model::{RewritingModel, imported};
@@ -85,6 +91,10 @@ pub(crate) struct Reference<'a> {
     instance: &'a Instance<'a>,
     interpreter: Interpreter<'a>,
     entries: Vec<Entry>,
+    /// Facts about the entries, which only a trace needs.
+    variables: OnceCell<Variables>,
+    /// The tables for the log that is being checked.
+    log: LogIndex,
     abstraction: Abstraction,
     /// The source positions of the interactions. They are used if the transitions have no guards or assignments.
     rules: Option<WrittenRules>,
@@ -100,6 +110,8 @@ impl<'a> Reference<'a> {
             model,
             instance: interpreter.instance,
             entries: interpreter.instance.entries(),
+            variables: OnceCell::new(),
+            log: LogIndex::default(),
             abstraction: Abstraction {
                 clocks: model.protocol.clocks(Vec::new()),
                 unobserved: model.protocol.unobserved([]),
@@ -198,23 +210,6 @@ impl<'a> Reference<'a> {
         }
     }
 
-    /// Computes [`Event::read_sets`]. A set of a component counts if the step reads that of any component of its type.
-    fn read_sets(&self, step: &Step) -> Vec<usize> {
-        let protocol = self.instance.protocol;
-        let mut read = Vec::new();
-        let mut note = |part: &Expr| read.extend(part.kind.variable());
-        if let Origin::Action(id) = step.origin {
-            protocol.actions[id].body.visit(&mut note);
-        }
-        for (_, transition) in &step.moves {
-            protocol.port_transitions[*transition].body.visit(&mut note);
-        }
-
-        let is_read =
-            |entry: &Entry| self.instance.entry_variables(*entry).iter().any(|id| read.contains(id));
-        self.entries.iter().positions(|entry| entry.is_set && is_read(entry)).collect()
-    }
-
     fn form(&self, step: &Step, participants: usize) -> Form {
         match step.origin {
             Origin::Action(id) if self.instance.protocol.actions[id].arrow.is_none() => Form::Action,
@@ -235,19 +230,6 @@ impl<'a> Reference<'a> {
 
     pub(crate) fn steps(&self, state: &State) -> Result<Vec<Step>, Halt> {
         Ok(self.interpreter.steps(state, &self.interpreter.known(state))?)
-    }
-
-    fn value(&self, entry: Entry, state: &State) -> Value {
-        let entry = self.instance.present_scalar(entry, state).unwrap_or(entry);
-        let ty = self.instance.slot_type(entry.first);
-        if self.instance.protocol.is_unbounded_number(ty) && !entry.is_sequence {
-            return Value::Int(state[entry.first] - self.instance.zero(ty));
-        }
-        match ty.domain {
-            Domain::Bool if !entry.is_set && !entry.has_flag => Value::Bool(state[entry.first] != 0),
-            Domain::Range { .. } => Value::Int(state[entry.first]),
-            _ => Value::Text(self.instance.entry_value(entry, state)),
-        }
     }
 
     pub(crate) fn name(&self, component: ComponentId) -> String {
@@ -405,7 +387,7 @@ impl<'a> Reference<'a> {
 
     /// Returns the values of an entry's slots that stand for `value`.
     fn slot_values(&self, entry: Entry, value: &Value) -> Result<Vec<i64>, Halt> {
-        self.instance.entry_named(entry, &value.to_string()).ok_or_else(|| {
+        self.instance.entry_given(entry, value).ok_or_else(|| {
             let owner = self.instance.slots[entry.first].owner.map(|owner| self.name(owner) + ".");
             let variable = owner.unwrap_or_default() + &self.instance.entry_name(entry);
             Halt::Rejected(format!("`{value}` is not a value of `{variable}`"))
@@ -463,78 +445,41 @@ fn halted(halt: semantics::Halt) -> Halt {
     }
 }
 
-/// Returns the lengths of the sequences in which some step moves elements to other positions, as `tail` does.
-fn queues(protocol: &Protocol) -> Vec<VariableId> {
-    let mut queues = Vec::new();
-    for body in protocol.bodies() {
-        Statement::visit(&body.block, &mut |statement| {
-            let Statement::Assign { place, value: Some(value) } = statement else { return };
-            let Some((length, position)) = protocol.length_of(place.variable).zip(place.indices.last())
-            else {
-                return;
-            };
-            let is_moved = |part: &Expr| match &part.kind {
-                ExprKind::Read(read) if read.variable == place.variable => {
-                    read.indices.last().is_some_and(|source| !is_same(source, position, &[]))
-                }
-                _ => false,
-            };
-            queues.extend(value.contains(&is_moved).then_some(length));
-        });
-    }
-    queues
-}
-
 impl Semantics for Reference<'_> {
     type State = Concrete;
     type Step = Step;
 
     fn header(&self) -> Trace {
-        let instance = self.instance;
-        let queues = queues(instance.protocol);
         let core = &self.model.core;
-        let colors = core.system.types.indices().map(|id| pictures::colors(&core.system, id)).collect_vec();
-        let variables = self.entries.iter().map(|&entry| {
-            let slot = &instance.slots[entry.first];
-            let is_state = instance.protocol.is_state(slot.variable);
-            Variable {
-                agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
-                name: (!is_state).then(|| instance.entry_name(entry)),
-                internal: instance
-                    .entry_leaves(entry)
-                    .iter()
-                    .all(|leaf| instance.constant(leaf.first).is_some()),
-                contents: if entry.is_set || queues.contains(&slot.variable) {
-                    Contents::Messages
-                } else if entry.is_sequence {
-                    Contents::Log
-                } else {
-                    Contents::Other
-                },
-                key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
-                colors: match slot.owner {
-                    Some(owner) if is_state => colors[instance.type_of(owner).index()].clone(),
-                    _ => Default::default(),
-                },
-            }
-        });
-        let tree = Some(print_term(&core.system, instance.net.tree()));
+        let tree = Some(print_term(&core.system, self.instance.net.tree()));
         Trace {
             instance: tree,
-            ..Trace::new(self.model.dialect.language, core.settings.clone(), variables.collect())
+            ..Trace::new(self.model.dialect.language, core.settings.clone(), self.declared())
         }
     }
 
+    fn bounds(&self) -> Vec<Bound> {
+        let core = &self.model.core;
+        scope(&core.system, self.instance.net.tree(), &core.settings).bounds
+    }
+
     fn values(&self, state: &Concrete) -> Vec<Value> {
-        self.entries.iter().map(|entry| self.value(*entry, &state.values)).collect()
+        (0..self.entries.len()).map(|variable| self.value(variable, &state.values)).collect()
     }
 
     fn changes(&self, from: &Concrete, to: &Concrete) -> Vec<Change> {
-        let is_changed = |entry: &Entry| {
-            self.instance.entry_slots(*entry).any(|slot| from.values[slot] != to.values[slot])
-        };
-        let changed = self.entries.iter().enumerate().filter(|(_, entry)| is_changed(entry));
-        changed.map(|(variable, entry)| Change { variable, value: self.value(*entry, &to.values) }).collect()
+        let slots = self.variables().slots.iter();
+        let changed =
+            slots.positions(|slots| slots.iter().any(|slot| from.values[*slot] != to.values[*slot]));
+        changed.map(|variable| Change { variable, value: self.value(variable, &to.values) }).collect()
+    }
+
+    fn call(&self, _: &Concrete, step: &Step) -> Call {
+        self.call_of(step.origin, &step.arguments)
+    }
+
+    fn usage(&self, from: &Concrete, step: &Step, changes: &[Change]) -> Usage {
+        self.usage_of(&from.values, step, changes)
     }
 
     fn event(&self, from: &Concrete, step: &Step) -> Event {
@@ -559,7 +504,6 @@ impl Semantics for Reference<'_> {
             participants: components.iter().map(participant).collect(),
             form: self.form(step, components.len()),
             span: self.span(step),
-            read_sets: self.read_sets(step),
             ..Event::default()
         };
         pictures::highlight(self.instance, &from.values, step, &components, &mut event);
@@ -604,7 +548,7 @@ impl Semantics for Reference<'_> {
             let mut values = Vec::new();
             for offer in self.initial_offers(entry, &state)? {
                 self.fill(&mut state, entry, &offer);
-                values.push(self.value(entry, &state));
+                values.push(self.value(variable, &state));
             }
             match values.len() {
                 0 => return Err(no_initial_state()),
@@ -630,7 +574,8 @@ impl Semantics for Reference<'_> {
         }
     }
 
-    /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names.
+    /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names. A trace file has the
+    /// arguments only in the label.
     fn matching(&mut self, state: &Concrete, wanted: &paramcheck_interface::Step) -> Result<Vec<Step>, Halt> {
         let mut known = self.interpreter.known(&state.values);
         let values = wanted.changes.iter().map(|change| change.value.to_string()).collect_vec();
@@ -644,7 +589,7 @@ impl Semantics for Reference<'_> {
         let mut guide = state.values.clone();
         for change in &wanted.changes {
             if let Some(&entry) = self.entries.get(change.variable)
-                && let Some(values) = self.instance.entry_named(entry, &change.value.to_string())
+                && let Some(values) = self.instance.entry_given(entry, &change.value)
             {
                 self.fill(&mut guide, entry, &values);
             }
@@ -660,6 +605,36 @@ impl Semantics for Reference<'_> {
             &known,
             &guide,
         )?)
+    }
+
+    fn draw(&mut self, state: &Concrete, random: &mut Random) -> Result<Option<Step>, Halt> {
+        // Only the full list of steps has the exact sums of an imported model.
+        if self.instance.protocol.numbers.are_approximated() {
+            return Ok(None);
+        }
+        let drawing = self.interpreter.selecting(Selection::Random(Random::new(random.number()).into()));
+        let known = &self.interpreter.known(&state.values);
+        let mut origins = self.origins().collect_vec();
+        while !origins.is_empty() {
+            let origin = origins.swap_remove(random.below(origins.len() as u64) as usize);
+            if let Some(step) = drawing.step_of(origin, &[], &state.values, known, None)? {
+                return Ok(Some(step));
+            }
+        }
+        Ok(None)
+    }
+
+    fn begin_log(&mut self, log: &Log, chosen: &[Option<Value>]) -> Gaps {
+        self.log = LogIndex::new(self, log);
+        self.initial_gaps(chosen)
+    }
+
+    fn candidates(&mut self, state: &Concrete, wanted: Wanted<'_>) -> Result<Candidates<Step>, Halt> {
+        Ok(self.logged_steps(&state.values, wanted)?)
+    }
+
+    fn obstacle(&mut self, state: &Concrete, wanted: Wanted<'_>) -> Result<Option<String>, Halt> {
+        Ok(self.logged_obstacle(&state.values, wanted)?)
     }
 
     fn is_terminated(&self, state: &Concrete) -> bool {

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use itertools::Itertools;
-use paramcheck_text::list::list_items;
 
 /// The minimum number of equal elements of an array that are written as one.
 const MIN_FOLDED: usize = 2;
@@ -28,30 +27,6 @@ impl Binding {
     /// Whether this is an array element that still has its earlier value.
     pub fn is_unchanged_element(&self) -> bool {
         !self.is_changed && self.array().is_some()
-    }
-
-    /// Describes a set by its differences from the `old` one, unless no member has stayed.
-    pub(super) fn since(self, old: &str) -> Vec<Binding> {
-        let [Some(old), Some(new)] =
-            [old, &self.value].map(|set| set.strip_prefix('{')?.strip_suffix('}').map(list_items))
-        else {
-            return vec![self];
-        };
-        if !new.iter().any(|member| old.contains(member)) {
-            return vec![self];
-        }
-
-        let mut changes = Vec::new();
-        for (operator, mut members, others) in [("-=", old.clone(), &new), ("+=", new.clone(), &old)] {
-            members.retain(|member| !others.contains(member));
-            let value = match members[..] {
-                [] => continue,
-                [member] => member.to_owned(),
-                _ => format!("{{{}}}", members.join(", ")),
-            };
-            changes.push(Binding { operator, value, ..self.clone() });
-        }
-        changes
     }
 
     fn array(&self) -> Option<&str> {

@@ -52,7 +52,7 @@ fn only_a_suggested_command_exceeds_the_width() {
     let mut counterexample = Trace::new("", Settings::default(), vec![variable]);
     counterexample.initial = vec![Value::Text(long.clone())];
     counterexample.steps =
-        vec![Step { event: Event { label: long.clone(), ..Event::default() }, changes: Vec::new() }];
+        vec![Step { event: Event { label: long.clone(), ..Event::default() }, ..Step::default() }];
     let mut violated = example(counterexample.into());
     violated.remarks.push(long.clone());
     violated.advice.push(Advice { text: long.clone(), command: vec![long.clone()] });

@@ -1,7 +1,7 @@
 //! Formats traces and states.
 
 use itertools::Itertools;
-use paramcheck_interface::{Contents, End, FalseConjunct, Step, Trace, Value, Variable, Wait};
+use paramcheck_interface::{Change, End, FalseConjunct, Step, Trace, Update, Value, Variable, Wait};
 use paramcheck_text::counts::plural;
 use paramcheck_text::printable;
 
@@ -33,30 +33,35 @@ pub fn length(trace: &Trace) -> String {
 /// Formats a trace: the initial state, each step with its effect, and the end of the run. Internal variables
 /// and parts of a long trace are omitted unless [`Style::full`] is set. `indent` is in columns.
 pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
+    last_steps(trace, 0, style, indent)
+}
+
+/// Like [`trace`], for the part of a run after the `skipped` steps.
+pub fn last_steps(trace: &Trace, skipped: usize, style: &Style, indent: usize) -> String {
     let is_full = style.full;
     let margins = Margins { indent, width: style.width };
     let variables = &trace.variables;
     let count = trace.steps.len();
-    let mut text =
-        margins.wrap("initial state:") + &state(variables, &trace.initial, is_full, margins.indented(2));
+    let heading =
+        if skipped == 0 { "initial state:".to_owned() } else { format!("state after step {skipped}:") };
+    let mut text = margins.wrap(&heading) + &state(variables, &trace.initial, is_full, margins.indented(2));
 
-    let digits = count.to_string().len();
+    let digits = (skipped + count).to_string().len();
     let mut omissions = if is_full { Vec::new() } else { omissions(trace) }.into_iter().peekable();
     let mut values = trace.initial.clone();
     for (position, step) in trace.steps.iter().enumerate() {
         omissions.next_if(|omission| omission.steps.end == position);
         let omission = omissions.peek().filter(|omission| omission.steps.contains(&position));
-        let before = omission.is_none().then(|| values.clone());
         step.apply(&mut values);
         if trace.end == (End::Loop { from: position }) {
             text += &margins.wrap("cycle, repeated forever:");
         }
-        if let Some(before) = before {
-            let number = (position + 1).to_string();
+        if omission.is_none() {
+            let number = (skipped + position + 1).to_string();
             text += &margins.indented(digits - number.len()).wrap(&format!("{number}. {}", step.event.label));
             text += &match is_full {
                 true => state(variables, &values, true, margins.indented(digits + 4)),
-                false => changes(variables, &before, &values, step, margins.indented(digits + 4)),
+                false => changes(variables, &values, step, margins.indented(digits + 4)),
             };
         } else if let Some(omission) = omission.filter(|omission| omission.steps.start == position) {
             text += &margins.wrap(&format!("… {} (--full shows them)", omission.text()));
@@ -166,29 +171,24 @@ fn final_state(trace: &Trace, values: &[Value], margins: Margins) -> String {
     margins.wrap(heading) + &abridged(&rows, margins.indented(2))
 }
 
-/// Formats the values that a step changes, grouped by agent. `values` is the state after the step. If the state
-/// `before` it is not empty, a set shows only the members that it gains and loses.
-pub(crate) fn changes(
-    variables: &[Variable],
-    before: &[Value],
-    values: &[Value],
-    step: &Step,
-    margins: Margins,
-) -> String {
+/// Formats the values that a step changes, grouped by agent. `values` is the state after the step. A set shows only the
+/// members that it gains and loses.
+pub(crate) fn changes(variables: &[Variable], values: &[Value], step: &Step, margins: Margins) -> String {
     let is_changed = |index| step.changes.binary_search_by_key(&index, |change| change.variable).is_ok();
     let mut rows = rows(variables, values, false, is_changed);
     for row in &mut rows {
         for binding in std::mem::take(&mut row.bindings).into_iter().filter(|binding| binding.is_changed) {
-            let is_its_set = |it: &Variable| {
-                it.contents != Contents::Other
-                    && it.agent == row.agent
-                    && it.name.as_ref() == Some(&binding.name)
+            let is_its_change = |change: &&Change| {
+                let variable = variables.get(change.variable);
+                variable.is_some_and(|it| it.agent == row.agent && it.name.as_ref() == Some(&binding.name))
             };
-            let change =
-                step.changes.iter().find(|change| variables.get(change.variable).is_some_and(is_its_set));
-            match change.and_then(|change| before.get(change.variable)) {
-                Some(old) => row.bindings.extend(binding.since(&old.to_string())),
-                None => row.bindings.push(binding),
+            // A record or a control state has no variable with its name.
+            let Some(change) = step.changes.iter().find(is_its_change) else {
+                row.bindings.push(binding);
+                continue;
+            };
+            for Update { operator, value } in step.updates(change) {
+                row.bindings.push(Binding { operator, value: value.to_string(), ..binding.clone() });
             }
         }
     }

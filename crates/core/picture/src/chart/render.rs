@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form};
 use paramcheck_text::counts::plural;
 
-use super::messages::{Delivery, deliveries};
+use super::deliveries::Delivery;
 use super::{Chart, Lifeline, LocalState, MAX_LINE, Move, Row, violation};
 use crate::canvas::{Anchor, Canvas, corner_radius};
 use crate::font::{self, Font};
@@ -40,8 +40,8 @@ impl Chart<'_> {
         }
 
         let mut arrows = Vec::new();
-        for delivery in deliveries(self.trace) {
-            if let Some(curve) = self.draw_message(&mut canvas, &heads, &delivery) {
+        for delivery in &self.deliveries {
+            if let Some(curve) = self.draw_message(&mut canvas, &heads, delivery) {
                 arrows.push((curve, delivery.message.variant()));
             }
         }
@@ -76,6 +76,22 @@ impl Chart<'_> {
         self.row_y(self.rows.len()) - 8.0
     }
 
+    /// Whether the values of an agent are written to the left of its lifeline. There, no arrow runs through the shared ones.
+    fn has_text_on_left(&self, agent: usize) -> bool {
+        !self.deliveries.is_empty() && self.index.get("") == Some(&agent)
+    }
+
+    /// Writes the values of an agent beside its lifeline, which is at `x`.
+    fn draw_state(&self, canvas: &mut Canvas, agent: usize, state: &LocalState, Point { x, y }: Point) {
+        let (first, anchor) = match self.has_text_on_left(agent) {
+            true => (point(x - INDENT, y + 3.0), Anchor::End),
+            false => (point(x + INDENT, y), Anchor::Start),
+        };
+        for (number, line) in state.lines.iter().enumerate() {
+            canvas.name(line, first + point(0.0, LEADING * number as f64), anchor, STATE);
+        }
+    }
+
     /// Lays out the lifelines from left to right, starting at x = 0, with room for labels to the right of
     /// each.
     fn heads(&self) -> Vec<Option<Area>> {
@@ -92,7 +108,13 @@ impl Chart<'_> {
                 .chain([initial])
                 .flat_map(|state| &state.lines)
                 .map(String::as_str);
-            let widest = STATE.max_width(states.chain(moves().map(|step| step.action)).map(font::shortened));
+            let mut widest =
+                STATE.max_width(states.chain(moves().map(|step| step.action)).map(font::shortened));
+            if self.has_text_on_left(agent) {
+                widest = 0.0;
+            }
+            let variants = self.deliveries.iter().filter_map(|delivery| delivery.message.variant());
+            widest = widest.max(2.0 * Font::LABEL.max_width(variants.map(font::shortened)));
             // The final state of a witness is centered below its lifeline.
             let room = half.max(witness_state.as_ref().map_or(0.0, |state| MARKED.name_width(state) / 2.0));
             let x = f64::max(next_head + room, next_lifeline);
@@ -112,9 +134,12 @@ impl Chart<'_> {
             Area::new(point(x, (top + bottom) / 2.0), point(LIFELINE * 2.0, bottom - top))
         };
         canvas.begin("life", name);
+        // The page keeps this group in view while the chart scrolls.
+        canvas.begin("head", "");
         canvas.rectangle(head, radius, WHITE, 1.3);
         canvas.name(name, head.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
-        draw_state(canvas, initial, point(x + INDENT, 10.0));
+        canvas.end();
+        self.draw_state(canvas, agent, initial, point(x, 10.0));
         let mut color = initial.color;
         let mut top = head.bottom();
         for (number, row) in self.rows.iter().enumerate() {
@@ -161,7 +186,7 @@ impl Chart<'_> {
             }
             canvas.name(step.action, point(x + INDENT, y - 5.0), Anchor::Start, Font::LABEL);
             if let Some(state) = &step.target {
-                draw_state(canvas, state, point(x + INDENT, y + 14.0));
+                self.draw_state(canvas, step.agent, state, point(x, y + 14.0));
             }
         }
         canvas.end();
@@ -170,7 +195,7 @@ impl Chart<'_> {
     /// Returns the point of a step on the lifeline of an agent, unless either is omitted.
     fn point_of(&self, heads: &Heads, step: usize, agent: &str) -> Option<Point> {
         let row = self.rows.iter().position(|row| row.event.is_some() && row.steps.start == step)?;
-        Some(point(heads[self.index[agent]]?.center.x, self.row_y(row)))
+        Some(point(heads[*self.index.get(agent)?]?.center.x, self.row_y(row)))
     }
 
     /// Draws an arrow from the step that sends a message to the step that takes it. Returns it, unless an end is omitted.
@@ -179,18 +204,19 @@ impl Chart<'_> {
         let from = self.point_of(heads, message.sent, sender)?;
         let to = self.point_of(heads, message.taken, receiver)?;
 
-        // An arrow along one lifeline bends to the left, where there is no text.
-        let bend = if (from.x - to.x).abs() < LIFELINE { 5.0 * LIFELINE } else { 0.0 };
+        // An arrow along one lifeline bends to the side that has no text.
+        let side = if self.has_text_on_left(self.index[*sender]) { -1.0 } else { 1.0 };
+        let bend = if sender == receiver { 5.0 * LIFELINE * side } else { 0.0 };
         let [from, to] = [from, to].map(|center| Area::new(center, point(2.0 * LIFELINE, 2.0 * LIFELINE)));
         let [sender, receiver] = [*sender, *receiver].map(|agent| &self.lifelines[self.index[agent]].name);
         let curve = Curve::between(from, to, bend);
-        canvas.begin("message", &format!("{}, from {sender} to {receiver}", message.text));
+        canvas.begin("message", &format!("{}, from {sender} to {receiver}", message.value));
         canvas.arrow(curve, 1.2, REFERENCE);
         canvas.end();
         Some(curve)
     }
 
-    /// Writes the variant of each message beside its arrow, where it covers no other text.
+    /// Writes the variant of each message on its arrow, where it covers no other text and is on the line of no step.
     fn label_arrows(&self, canvas: &mut Canvas, heads: &Heads, arrows: &[(Curve, Option<&str>)]) {
         let mut labels = Labels::default();
         for text in canvas.texts() {
@@ -202,10 +228,17 @@ impl Chart<'_> {
         for (curve, _) in arrows {
             labels.avoid_line(*curve);
         }
+        for (number, row) in self.rows.iter().enumerate() {
+            let xs = positioned(heads, row).into_iter().map(|(x, _)| x);
+            if let Some((left, right)) = xs.minmax().into_option() {
+                let center = point(left.midpoint(right), self.row_y(number));
+                labels.avoid(Area::new(center, point(right - left + 2.0 * LIFELINE, LIFELINE)));
+            }
+        }
 
         for (curve, variant) in arrows {
             if let Some(variant) = variant {
-                labels.at_middle(*curve, &[font::shortened(variant)], Point::default());
+                labels.on_curve(*curve, &[font::shortened(variant)]);
             }
         }
         labels.draw_colored(canvas, REFERENCE);
@@ -224,7 +257,7 @@ impl Chart<'_> {
         canvas.text(&text, band.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
         for (x, step) in positioned(heads, row) {
             if let Some(state) = &step.target {
-                draw_state(canvas, state, point(x + INDENT, y + BAND + 12.0));
+                self.draw_state(canvas, step.agent, state, point(x, y + BAND + 12.0));
             }
         }
         canvas.end();
@@ -246,12 +279,6 @@ impl Chart<'_> {
         canvas.arrow(Curve::straight(point(far, top), point(near, top)), 1.8, MARK);
         canvas.text("forever", point(far + 7.0, (top + bottom) / 2.0 + 4.0), Anchor::Start, MARKED);
         canvas.end();
-    }
-}
-
-fn draw_state(canvas: &mut Canvas, state: &LocalState, at: Point) {
-    for (number, line) in state.lines.iter().enumerate() {
-        canvas.name(line, at + point(0.0, LEADING * number as f64), Anchor::Start, STATE);
     }
 }
 

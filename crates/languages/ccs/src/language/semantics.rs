@@ -12,8 +12,8 @@ use paramcheck_driver::Guided;
 use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_driver::schedule::Method;
 use paramcheck_interface::{
-    Enabled, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics, Start, Trace,
-    Truth, Value, Variable,
+    Call, Enabled, Event, Field, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics,
+    Start, Trace, Truth, Value, Variable,
 };
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Fairness;
@@ -155,6 +155,15 @@ impl Semantics for Rules<'_, '_> {
             self.positions.get_or_init(|| Positions::new(&model.source.text, model.text.language));
         let span = event.participants.first().and_then(|participant| positions.of(participant));
         Event { handles: keys.clone(), keys, span, ..event }
+    }
+
+    /// The arguments are the `agents` and, for a `tau` that results from a synchronization, the action `on` which they agree.
+    fn call(&self, _: &State, step: &Move) -> Call {
+        let name = |label| show::label(&self.model.system, label);
+        let agents = step.agents().map(|agent| Value::Text(self.model.agents[agent as usize].clone()));
+        let mut arguments = vec![Field::new("agents", Value::Set(agents.collect()))];
+        arguments.extend(step.step.via.map(|via| Field::new("on", Value::Text(name(via)))));
+        Call { action: name(step.step.label), arguments }
     }
 
     fn locations(&self, state: &State) -> Vec<String> {

@@ -18,7 +18,8 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_checker::no_value;
 use paramcheck_interface::{
-    Change, Enabled, End, Event, Halt, PropertyId, Run, Semantics, Start, Step, Trace, Truth, Value,
+    Call, Candidates, Change, Enabled, End, Event, Field, Gaps, Halt, Log, PropertyId, Run, Semantics, Start,
+    Step, Trace, Truth, Value, Wanted,
 };
 use paramcheck_temporal::system as temporal;
 use paramcheck_text::source::Span;
@@ -245,6 +246,10 @@ impl Semantics for Reference<'_> {
         event
     }
 
+    fn call(&self, from: &State, step: &Transition) -> Call {
+        self.recorder.call(&step.label, self.span(from, step))
+    }
+
     fn locations(&self, state: &State) -> Vec<String> {
         self.atlas().locations(&self.model.system, state)
     }
@@ -295,6 +300,35 @@ impl Semantics for Reference<'_> {
             };
             (*step.outcome).as_ref().is_ok_and(has_effect)
         })
+    }
+
+    fn begin_log(&mut self, _: &Log, chosen: &[Option<Value>]) -> Gaps {
+        let system = &self.model.system;
+        let open = self.recorder.slots.iter().zip(chosen).find_map(|(slot, chosen)| match (*slot, chosen) {
+            (Slot::Cell(cell), None) if system.initial[cell].count() > MAX_OFFERED => Some(cell),
+            _ => None,
+        });
+        let open_choice = open.map(|cell| format!("the initial value of `{}`", system.cell_name(cell).1));
+        Gaps { open_choice, ..Gaps::default() }
+    }
+
+    /// Selects steps by their agent and their effect, because computing the call of each outcome is expensive.
+    fn candidates(&mut self, state: &State, wanted: Wanted<'_>) -> Result<Candidates<Transition>, Halt> {
+        let successors = self.successors(state, MAX_OUTCOMES)?;
+        let system = &self.model.system;
+        let agent = Field::find(wanted.arguments, "agent");
+        let mut steps = successors.steps.clone();
+        steps.retain(|step| agent.is_none_or(|name| name.prints_as(&system.agent_name(step.label.agent()))));
+
+        // If no step has the effect, the others show the difference.
+        let has_effect = |step: &Transition| {
+            (*step.outcome).as_ref().is_ok_and(|to| self.recorder.has(&to.store, wanted.values))
+        };
+        if steps.len() > MAX_LISTED && steps.iter().any(has_effect) {
+            steps.retain(has_effect);
+        }
+        let open_choice = successors.is_truncated.then(|| "an action with too many outcomes".to_owned());
+        Ok(Candidates { steps, gaps: Gaps { open_choice, ..Gaps::default() } })
     }
 
     fn is_terminated(&self, state: &State) -> bool {

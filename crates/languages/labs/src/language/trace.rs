@@ -4,14 +4,14 @@
 //! It does not record process terms, so replay follows every term that matches.
 
 use itertools::Itertools;
-use paramcheck_interface::{Change, Event, Form, Participant, Trace, Value, Variable};
+use paramcheck_interface::{Call, Change, Event, Field, Form, Participant, Selector, Trace, Value, Variable};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
 use super::{INFO, LabsModel};
 use crate::semantics::step::{Label, Schedule};
 use crate::semantics::store::Store;
-use crate::syntax::model::{AgentId, System, TupleId};
+use crate::syntax::model::{AgentId, Element, System, TupleId};
 use crate::syntax::number::Fault;
 use crate::syntax::vocabulary;
 
@@ -65,7 +65,26 @@ impl Slot {
             Slot::Timestamp(agent, tuple) => of_tuple("timestamp", agent, tuple),
         };
         let agent = agent.map(|agent| system.agent_name(agent)).unwrap_or_default();
-        Variable { agent, name: Some(name), internal: !matches!(self, Slot::Cell(_)), ..Variable::default() }
+        let internal = !matches!(self, Slot::Cell(_));
+        Variable { agent, name: Some(name), internal, path: self.path(system), ..Variable::default() }
+    }
+
+    /// Computes [`Variable::path`].
+    fn path(self, system: &System) -> Vec<Selector> {
+        let mut path = Vec::new();
+        if let Slot::Cell(cell) = self
+            && let Some(Element { owner, variable, position }) = system.element_in(cell)
+        {
+            if let Some(agent) = owner {
+                path.push(Selector::Name(system.kinds[system.agents[agent]].name.clone()));
+                path.push(Selector::Index(Value::Text(system.agent_name(agent))));
+            }
+            path.push(Selector::Name(variable.name.clone()));
+            path.extend(
+                variable.indices(position).into_iter().map(|index| Selector::Index(Value::Int(index as i64))),
+            );
+        }
+        path
     }
 }
 
@@ -106,12 +125,26 @@ impl<'a> Recorder<'a> {
         self.slots.iter().map(|slot| slot.value(slot.read(&self.model.system, store))).collect()
     }
 
+    /// Whether a store has the values that a log gives.
+    pub(super) fn has(&self, store: &Store, given: &[Change]) -> bool {
+        given.iter().all(|Change { variable, value }| {
+            let slot = self.slots[*variable];
+            value.denotes(&slot.value(slot.read(&self.model.system, store)))
+        })
+    }
+
     pub(super) fn changes<'s>(&'s self, from: &'s Store, to: &'s Store) -> impl Iterator<Item = Change> + 's {
         let system = &self.model.system;
         self.slots.iter().enumerate().filter_map(move |(variable, slot)| {
             let new = slot.read(system, to);
             (new != slot.read(system, from)).then(|| Change { variable, value: slot.value(new) })
         })
+    }
+
+    /// The call of a step: the text of its action at `span`, and its `agent`.
+    pub(super) fn call(&self, label: &Label, span: Option<Span>) -> Call {
+        let agent = Value::Text(self.model.system.agent_name(label.agent()));
+        Call { action: self.model.action(label, span), arguments: vec![Field::new("agent", agent)] }
     }
 
     /// The event of a step between two stores. `span` is the source position of its action.

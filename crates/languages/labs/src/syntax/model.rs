@@ -164,19 +164,34 @@ impl System {
     /// Returns the agent that owns `cell` (`None` for the environment) and the cell's source name, such as
     /// `fork[1]`.
     pub(crate) fn cell_name(&self, cell: usize) -> (Option<AgentId>, String) {
-        if let Some(variable) = self.environment.iter().find(|variable| variable.has(cell)) {
-            return (None, variable.element(cell - variable.offset));
-        }
-        let agent =
-            self.first_cells.enumerate().rev().find(|(agent, first)| {
-                **first <= cell && self.kinds[self.agents[*agent]].cells > cell - **first
-            });
-        let Some((agent, first)) = agent else { return (None, String::new()) };
-        let offset = cell - first;
-        let variables = &self.kinds[self.agents[agent]].variables;
-        let name = variables.iter().find(|variable| variable.has(offset));
-        (Some(agent), name.map_or_else(String::new, |variable| variable.element(offset - variable.offset)))
+        let Some(Element { owner, variable, position }) = self.element_in(cell) else {
+            return (None, String::new());
+        };
+        (owner, variable.element(position))
     }
+
+    /// Returns the variable or the array element that a cell stores.
+    pub(crate) fn element_in(&self, cell: usize) -> Option<Element<'_>> {
+        if let Some(variable) = self.environment.iter().find(|variable| variable.has(cell)) {
+            return Some(Element { owner: None, variable, position: cell - variable.offset });
+        }
+        let (agent, first) = self.first_cells.enumerate().rev().find(|(agent, first)| {
+            **first <= cell && self.kinds[self.agents[*agent]].cells > cell - **first
+        })?;
+        let offset = cell - first;
+        let variable =
+            self.kinds[self.agents[agent]].variables.iter().find(|variable| variable.has(offset))?;
+        Some(Element { owner: Some(agent), variable, position: offset - variable.offset })
+    }
+}
+
+/// The content of a cell.
+pub(crate) struct Element<'a> {
+    /// The agent; `None` for the environment.
+    pub(crate) owner: Option<AgentId>,
+    pub(crate) variable: &'a Variable,
+    /// The row-major index within an array.
+    pub(crate) position: usize,
 }
 
 /// A variable and the cells that store it.
@@ -203,10 +218,19 @@ impl Variable {
 
     /// Returns the source name of the element at the row-major index `flat`.
     fn element(&self, flat: usize) -> String {
-        match *self.extents.as_slice() {
+        match self.indices(flat)[..] {
             [] => self.name.clone(),
-            [_, columns] if columns > 0 => format!("{}[{}, {}]", self.name, flat / columns, flat % columns),
+            [row, column] => format!("{}[{row}, {column}]", self.name),
             _ => format!("{}[{flat}]", self.name),
+        }
+    }
+
+    /// Splits a row-major index into one for each dimension.
+    pub(crate) fn indices(&self, flat: usize) -> Vec<usize> {
+        match *self.extents.as_slice() {
+            [] => Vec::new(),
+            [_, columns] if columns > 0 => vec![flat / columns, flat % columns],
+            _ => vec![flat],
         }
     }
 }

@@ -2,6 +2,7 @@
 //! every other instance reacts.
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_text::columns;
 
 use super::semantics::assignments;
@@ -71,6 +72,32 @@ pub(super) fn explain(system: &System, state: &State, filter: Filter<'_>) -> Res
         Filter::Instance(id) => format!("  {} has no send or GET here\n", name(id)),
         _ => "  no send or GET is blocked; `why NUMBER` shows which instances receive a message\n".to_owned(),
     })
+}
+
+/// Explains in a phrase why an instance cannot execute the send with this `name`. Returns `None` if it can, or is elsewhere.
+pub(super) fn obstacle(
+    system: &System,
+    state: &State,
+    id: InstanceId,
+    name: &str,
+) -> Result<Option<String>, Fault> {
+    let agent = system.agent_of(id);
+    let is_wanted = |position: &usize| {
+        let command = &agent.commands[*position];
+        command.source == state.locations[id.index()]
+            && matches!(command.action, Action::Send { .. })
+            && agent.command_name(*position) == name
+    };
+    let Some(position) = (0..agent.commands.len()).find(is_wanted) else { return Ok(None) };
+
+    let attempt = send(system, offers(system, state)?.iter().find(|offer| offer.sender == (id, position)));
+    let mut text = format!("`{name}` {}", attempt.outcome);
+    for Reaction { instance, reason, .. } in
+        attempt.reactions.iter().filter(|reaction| reaction.verb == "blocks")
+    {
+        text += &format!("; {} is {reason}", system.instances[*instance].name);
+    }
+    Ok((!attempt.is_enabled).then_some(text))
 }
 
 fn send(system: &System, offer: Option<&Offer>) -> Attempt {

@@ -11,8 +11,8 @@ use paramcheck_checker::temporal_fairness;
 use paramcheck_driver::recheck::{Claim, Letters, Observable};
 use paramcheck_driver::{Guided, RuntimeError, record};
 use paramcheck_interface::{
-    Bug, Enabled, End, Event, Extent, Failure, Form, Halt, Participant, Property, PropertyId, Run, Semantics,
-    Start, Trace, Truth, Value, Variable,
+    Bug, Call, Enabled, End, Event, Extent, Failure, Field, Form, Halt, Participant, Property, PropertyId,
+    Run, Selector, Semantics, Start, Trace, Truth, Value, Variable, Wanted,
 };
 use paramcheck_temporal::system::{Fairness, Kind};
 
@@ -84,6 +84,15 @@ impl<'a> Rules<'a> {
             _ => Value::Text(self.system.show(ty, value)),
         }
     }
+
+    /// Returns the message variables that have a value, as a record.
+    fn data(&self, data: &[Option<i64>]) -> Value {
+        let sent = self.system.messages.iter().zip(data);
+        Value::Record(
+            sent.filter_map(|(field, value)| Some(Field::new(&field.name, self.value(field.ty, (*value)?))))
+                .collect(),
+        )
+    }
 }
 
 impl Semantics for Rules<'_> {
@@ -93,10 +102,24 @@ impl Semantics for Rules<'_> {
     fn header(&self) -> Trace {
         let variables = self.system.instances.enumerate().flat_map(|(id, instance)| {
             let colors = pictures::colors(self.system.agent_of(id));
-            let location = Variable { agent: instance.name.clone(), colors, ..Variable::default() };
-            let locals = self.system.agent_of(id).locals.iter().map(|local| Variable {
+            let path = move |name: &str| {
+                let kind = Selector::Name(self.system.agent_of(id).name.clone());
+                vec![
+                    kind,
+                    Selector::Index(Value::Text(instance.name.clone())),
+                    Selector::Name(name.to_owned()),
+                ]
+            };
+            let location = Variable {
+                agent: instance.name.clone(),
+                colors,
+                path: path(Variable::STATE),
+                ..Variable::default()
+            };
+            let locals = self.system.agent_of(id).locals.iter().map(move |local| Variable {
                 agent: instance.name.clone(),
                 name: Some(local.name.clone()),
+                path: path(&local.name),
                 ..Variable::default()
             });
             once(location).chain(locals)
@@ -146,8 +169,35 @@ impl Semantics for Rules<'_> {
             span: Some(system.agent_of(id).commands[command].span),
             handles: keys.clone(),
             keys,
-            read_sets: Vec::new(),
         }
+    }
+
+    /// The action is the command that sends or supplies. A point-to-point step has the getter's `reply` instead of a `channel`.
+    fn call(&self, _: &State, Step { message, .. }: &Step) -> Call {
+        let name = |(id, _): Executed| Value::Text(self.system.instances[id].name.clone());
+        let arguments = vec![
+            Field::new("sender", name(message.producer)),
+            match message.channel {
+                Some(channel) => Field::new("channel", self.value(Type::Channel, channel)),
+                None => Field::new("reply", self.data(&message.reply)),
+            },
+            Field::new("data", self.data(&message.data)),
+            Field::new("receivers", Value::Set(message.receivers.iter().copied().map(name).collect())),
+        ];
+        let (id, command) = message.producer;
+        Call { action: self.system.agent_of(id).command_name(command), arguments }
+    }
+
+    fn obstacle(&mut self, state: &State, wanted: Wanted<'_>) -> Result<Option<String>, Halt> {
+        let system = self.system;
+        let Some((action, sender)) = wanted.action.zip(Field::find(wanted.arguments, "sender")) else {
+            return Ok(None);
+        };
+        let Some(id) = system.instances.indices().find(|id| sender.prints_as(&system.instances[*id].name))
+        else {
+            return Ok(None);
+        };
+        disabled::obstacle(system, state, id, action).map_err(|fault| Halt::Fault(describe(system, &fault)))
     }
 
     fn locations(&self, state: &State) -> Vec<String> {

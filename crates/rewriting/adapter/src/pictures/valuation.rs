@@ -48,6 +48,8 @@ pub(crate) struct Valuation<'a> {
     pub(super) pointers: BTreeSet<Pointer>,
     /// The slots of each component and the shared slots, without the control states.
     slots: FxHashMap<Option<ComponentId>, Vec<SlotId>>,
+    /// The values that the later steps of an animation give to the entries.
+    pub(super) later: Vec<(SlotId, String)>,
 }
 
 impl<'a> Valuation<'a> {
@@ -105,7 +107,7 @@ impl<'a> Valuation<'a> {
             .map(|entry| entry.first)
             .filter(|id| !instance.protocol.is_state(instance.slots[*id].variable));
         let slots = data.into_group_map_by(|id| instance.slots[*id].owner).into_iter().collect();
-        Ok(Valuation { instance, values, entries, changed, pointers, slots })
+        Ok(Valuation { instance, values, entries, changed, pointers, slots, later })
     }
 
     /// The position of a slot's entry among the variables of a trace.

@@ -27,7 +27,7 @@ pub(super) fn session<T: Send>(
 
 pub(super) fn enter(interpreter: &mut CommandInterpreter, line: &str) -> String {
     match interpreter.execute_line(line) {
-        Effect::Show(text) => text,
+        Effect::Show(text) | Effect::Fail { text, .. } => text,
         other => panic!("{line}: {other:?}"),
     }
 }
@@ -53,7 +53,7 @@ fn every_saved_trace_replays() {
                 for _ in 0..20 {
                     enter(interpreter, lines[random.below(lines.len())]);
                     // A run can be saved once its initial states are chosen.
-                    while matches!(interpreter.execute_line("save x.json"), Effect::Show(_)) {
+                    while matches!(interpreter.execute_line("save x.json"), Effect::Fail { .. }) {
                         enter(interpreter, "1");
                     }
                     let trace = saved(interpreter);

@@ -8,6 +8,7 @@ pub mod counters;
 mod expression;
 mod faults;
 pub mod hints;
+mod leaves;
 pub mod names;
 pub(crate) mod notation;
 mod types;

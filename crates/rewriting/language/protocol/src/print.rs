@@ -3,10 +3,10 @@
 pub mod expression;
 
 use itertools::Itertools;
-use paramcheck_text::list::list_items;
+use paramcheck_text::value::Value;
 
-use crate::model::notation::{DataType, Elements, Parameter, field_named};
-use crate::model::variants::{Flat, VariantType};
+use crate::model::notation::{DataType, Elements, Parameter};
+use crate::model::variants::Flat;
 use crate::model::{ActionId, Domain, FLAG, Initial, Local, NONE, Override, Protocol, Type, VariableId};
 
 /// Formats indices in brackets, unless there are none.
@@ -61,109 +61,14 @@ fn variant_test(value: &str, variants: &[&str]) -> String {
 impl Flat {
     /// Like [`DataType::text`], with the name of the variant.
     pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
-        let fields = self.ty.text(leaves);
-        match &self.variant {
-            Some(variant) => format!("{variant} {fields}"),
-            None => fields,
-        }
-    }
-
-    /// The inverse of [`Flat::text`].
-    pub(crate) fn leaf_texts<'t>(&self, text: &'t str) -> Option<Vec<Option<&'t str>>> {
-        match &self.variant {
-            Some(variant) => self.ty.leaf_texts(text.strip_prefix(variant.as_str())?.strip_prefix(' ')?),
-            None => self.ty.leaf_texts(text),
-        }
-    }
-}
-
-impl VariantType {
-    /// Like [`DataType::text`]. If the tag is no variant, as in a picture with open values, it is the whole text.
-    fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
-        let tag = leaves.next().expect("every leaf has a text");
-        let fields = self.fields.iter().map(|(name, ty)| (name.clone(), ty.text(leaves))).collect_vec();
-        let Some(variant) = self.variants().find(|variant| variant.name == tag && !variant.fields.is_empty())
-        else {
-            return tag;
-        };
-
-        let text = |name: &String| {
-            format!("{name}: {}", field_named(&fields, name).expect("the type has the field"))
-        };
-        format!("{tag} {{{}}}", variant.fields.iter().map(|(name, _)| text(name)).join(", "))
-    }
-
-    /// The inverse of [`VariantType::text`].
-    fn leaf_texts<'t>(&self, text: &'t str) -> Option<Vec<Option<&'t str>>> {
-        let tag = text.split(' ').next()?;
-        let variant = self.variants().find(|variant| variant.name == tag)?;
-        if variant.fields.is_empty() && text != tag {
-            return None;
-        }
-
-        let mut given = self.flat(variant).leaf_texts(text)?.into_iter();
-        let mut own = Vec::new();
-        for (name, ty) in &variant.fields {
-            own.push((name.clone(), given.by_ref().take(ty.leaves().len()).collect_vec()));
-        }
-
-        let mut leaves = vec![Some(tag)];
-        for (name, ty) in &self.fields {
-            leaves.extend(field_named(&own, name).cloned().unwrap_or(vec![None; ty.leaves().len()]));
-        }
-        Some(leaves)
+        self.value(&mut leaves.map(Value::Text)).to_string()
     }
 }
 
 impl DataType {
     /// Formats a value, taking the text of each leaf from `leaves`.
     pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
-        self.complete_text(leaves, &mut true)
-    }
-
-    /// Like [`DataType::text`], and clears `is_complete` if a required reference is `none`.
-    fn complete_text(&self, leaves: &mut dyn Iterator<Item = String>, is_complete: &mut bool) -> String {
-        if let DataType::Record(fields) = self {
-            let mut fields = fields
-                .iter()
-                .map(|(name, field)| format!("{name}: {}", field.complete_text(leaves, is_complete)));
-            return format!("{{{}}}", fields.join(", "));
-        } else if let DataType::Variant(ty) = self {
-            return ty.text(leaves);
-        }
-
-        let first = leaves.next().expect("every leaf has a text");
-        match self {
-            DataType::Optional(content) => {
-                let mut is_present = first != "false";
-                let text = content.complete_text(leaves, &mut is_present);
-                if is_present { text } else { "none".to_owned() }
-            }
-            DataType::Scalar(Type { domain: Domain::Component(_) | Domain::Sort(_), is_optional: false }) => {
-                *is_complete &= first != "none";
-                first
-            }
-            _ => first,
-        }
-    }
-
-    /// The inverse of [`DataType::text`]. An unused leaf has no text.
-    pub(crate) fn leaf_texts<'t>(&self, text: &'t str) -> Option<Vec<Option<&'t str>>> {
-        match self {
-            DataType::Optional(_) if text == "none" => Some(vec![None; self.leaves().len()]),
-            DataType::Optional(content) => Some([vec![Some("true")], content.leaf_texts(text)?].concat()),
-            DataType::Record(fields) => {
-                let mut items = list_items(text.strip_prefix('{')?.strip_suffix('}')?).into_iter();
-                let mut leaves = Vec::new();
-                for (name, field) in fields {
-                    let value = items.next()?.strip_prefix(name.as_str())?.strip_prefix(": ")?;
-                    leaves.extend(field.leaf_texts(value)?);
-                }
-                items.next().is_none().then_some(leaves)
-            }
-            DataType::Variant(ty) => ty.leaf_texts(text),
-            DataType::Scalar(_) | DataType::Set(_) | DataType::Sequence(_) => Some(vec![Some(text)]),
-        }
+        self.value(&mut leaves.map(Value::Text)).to_string()
     }
 }
 

@@ -10,10 +10,13 @@
 mod arguments;
 mod arithmetic;
 mod conjuncts;
+mod data;
 mod disabled;
 mod entries;
 mod evaluate;
+mod footprint;
 mod intervals;
+mod logged;
 mod names;
 mod obstacles;
 mod open;
@@ -28,7 +31,9 @@ pub use arguments::Selection;
 pub use disabled::Unmet;
 pub use entries::Entry;
 use evaluate::{Evaluator, Write};
+pub use footprint::Footprint;
 use itertools::Itertools;
+pub use logged::{Found, Misfit};
 pub use obstacles::{Cause, Disabled, Involved, Need, Obstacle, Readiness};
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Stop};
@@ -602,15 +607,15 @@ impl<'a> Interpreter<'a> {
         (target, open)
     }
 
-    /// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance. An opaque or ordered
-    /// value is only chosen to compare with the others as it does there.
+    /// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance, or leave them
+    /// [`UNSET`]. An opaque or ordered value is only chosen to compare with the others as it does there.
     fn imitate(&self, guide: &State, open: &[SlotId], known: &Known, target: &mut State) -> Result<(), Stop> {
         let mut known = Cow::Borrowed(known);
         for (position, &slot) in open.iter().enumerate() {
             let ty = self.instance.slot_type(slot);
             target[slot] = guide[slot];
             let Some(sort) = ty.sort() else { continue };
-            if guide[slot] == NONE {
+            if guide[slot] == NONE || guide[slot] == UNSET {
                 continue;
             }
 

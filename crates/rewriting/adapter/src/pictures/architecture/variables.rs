@@ -82,7 +82,11 @@ impl Rows {
         let current = slots.iter().map(|slot| shown(valuation, *slot, &valuation.values[*slot]));
         let possible = variables
             .flat_map(|slot| long_values(slot).into_iter().map(|value| shown(valuation, *slot, &value)));
-        let values = possible.chain(current).chain([ANY.to_owned()]);
+        // A set in tables has no greatest value.
+        let later =
+            valuation.later.iter().filter(|(slot, _)| valuation.is_collection(*slot) && slots.contains(slot));
+        let later = later.map(|(slot, value)| shown(valuation, *slot, value));
+        let values = possible.chain(current).chain(later).chain([ANY.to_owned()]);
         Rows {
             omitted: all.len() - slots.len(),
             name_width: NAME_SLACK

@@ -1,10 +1,12 @@
 //! A state as traces and pictures show it: the slots of a set, a sequence, a variant or an optional value form one entry, and every
 //! other slot is its own. The slots for arithmetic have no entry.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
 use paramcheck_rewriting_unfolding::net::ComponentId;
-use paramcheck_text::list::list_items;
+use paramcheck_text::value::Value;
 
 use crate::instance::{EMPTY, Instance, Slot, SlotId, State};
 use crate::model::notation::{DataType, Elements};
@@ -118,12 +120,6 @@ impl Instance<'_> {
         self.protocol.set_parts(self.slots[entry.first].variable)
     }
 
-    /// Returns the content, if the entry is an optional scalar that is present in `state`.
-    pub fn present_scalar(&self, entry: Entry, state: &State) -> Option<Entry> {
-        let is_scalar = matches!(self.optional_type(entry)?.content(), DataType::Scalar(_));
-        (is_scalar && state[entry.first] != 0).then(|| self.entry_leaves(entry)[1])
-    }
-
     /// Returns the value of a slot that belongs to an unused cell of a sequence, or to an absent optional value.
     pub fn unused_value(&self, slot: SlotId) -> i64 {
         let ty = self.slot_type(slot);
@@ -184,11 +180,23 @@ impl Instance<'_> {
         ty.text(&mut leaves.into_iter())
     }
 
+    /// Returns the declared indices of an entry, which has one for each dimension of its array.
+    pub fn entry_indices(&self, entry: Entry) -> Vec<Value> {
+        let Slot { variable, indices, .. } = &self.slots[entry.first];
+        let typed = self.protocol.variables[*variable].indices.iter().zip(indices);
+        typed.take(self.protocol.dimensions(*variable)).map(|(ty, index)| self.data(ty, *index)).collect()
+    }
+
     /// Formats the value of an entry, as in `3`, `[a, b]` or `{Node#1, Node#3}`.
     pub fn entry_value(&self, entry: Entry, state: &State) -> String {
-        if entry.has_flag {
-            let leaves = self.entry_leaves(entry).into_iter().map(|leaf| self.entry_value(leaf, state));
-            return self.optional_text(entry, leaves.collect());
+        self.entry_data(entry, state).to_string()
+    }
+
+    /// Returns the value of an entry.
+    pub fn entry_data(&self, entry: Entry, state: &State) -> Value {
+        if let Some(ty) = self.optional_type(entry) {
+            return ty
+                .value(&mut self.entry_leaves(entry).into_iter().map(|leaf| self.entry_data(leaf, state)));
         }
         if let Some(Elements { ty, .. }) = self.elements(entry) {
             let length = state[entry.first] - self.zero(self.slot_type(entry.first));
@@ -199,109 +207,123 @@ impl Instance<'_> {
             } else {
                 slots.into_iter().map(|slot| (slot, state[slot])).collect_vec()
             };
-            let mut names =
-                fields.into_iter().map(|(slot, value)| self.value_name(self.slot_type(slot), value));
-            return format!("[{}]", (0..length).map(|_| ty.text(&mut names)).join(", "));
+            let mut leaves = fields.into_iter().map(|(slot, value)| self.data(self.slot_type(slot), value));
+            return Value::Sequence((0..length).map(|_| ty.value(&mut leaves)).collect());
         }
         if !entry.is_set {
-            return self.value_name(self.slot_type(entry.first), state[entry.first]);
+            return self.data(self.slot_type(entry.first), state[entry.first]);
         }
+        Value::Set(self.entry_slots(entry).flat_map(|slot| self.members_in(slot, state)).collect())
+    }
 
-        let mut members = Vec::new();
-        for slot in self.entry_slots(entry) {
-            if self.has_tables(self.slots[slot].variable) {
-                members.extend(self.table(state, slot).rows().map(|row| self.member_name(slot, row)));
-            } else if state[slot] != 0 {
-                members.push(self.member_name(slot, &[]));
-            }
+    /// Returns the members of a set that one of its slots stores: at most one, unless the slot has a table.
+    pub fn members_in(&self, slot: SlotId, state: &State) -> Vec<Value> {
+        if state[slot] == EMPTY {
+            Vec::new()
+        } else if self.has_tables(self.slots[slot].variable) {
+            self.table(state, slot).rows().map(|row| self.member(slot, row)).collect()
+        } else {
+            vec![self.member(slot, &[])]
         }
-        format!("{{{}}}", members.join(", "))
+    }
+
+    /// Returns the member for a slot of a set, or for a `row` of its table.
+    pub fn member(&self, slot: SlotId, row: &[i64]) -> Value {
+        let Slot { variable, indices, .. } = &self.slots[slot];
+        let part = &self.protocol.names.notation.parts[variable];
+        let typed = self.protocol.variables[*variable].indices.iter().zip(indices.iter().chain(row));
+        let mut leaves = typed.skip(part.dimensions).map(|(ty, index)| self.data(ty, *index));
+        part.member.as_ref().expect("the slot belongs to a set").value(&mut leaves)
     }
 
     /// Returns the values of an entry's slots for which [`Instance::entry_value`] is `text`.
     pub fn entry_named(&self, entry: Entry, text: &str) -> Option<Vec<i64>> {
+        self.entry_given(entry, &Value::Text(text.to_owned()))
+    }
+
+    /// Returns the values of an entry's slots that a value from a file [denotes](Value::denotes).
+    pub fn entry_given(&self, entry: Entry, given: &Value) -> Option<Vec<i64>> {
         if let Some(ty) = self.optional_type(entry) {
-            return self.optional_named(entry, ty, text);
+            self.optional_given(entry, ty, given)
+        } else if let Some(elements) = self.elements(entry) {
+            self.sequence_given(entry, elements, given)
+        } else if entry.is_set {
+            self.set_given(entry, given)
+        } else {
+            Some(vec![self.scalar_given(self.slot_type(entry.first), given)?])
         }
-        if let Some(elements) = self.elements(entry) {
-            return self.sequence_named(entry, elements, text);
-        }
-        if !entry.is_set {
-            return self.value_named(self.slot_type(entry.first), text).map(|value| vec![value]);
+    }
+
+    /// Like [`Instance::entry_given`], for a set.
+    fn set_given(&self, entry: Entry, given: &Value) -> Option<Vec<i64>> {
+        let parts = self.entry_parts(entry);
+        let mut keys = vec![BTreeSet::new(); parts.len()];
+        for member in given.as_set()?.iter() {
+            let mut found = parts.iter().zip(&mut keys);
+            let (key, keys) =
+                found.find_map(|(part, keys)| Some((self.key_given(part.first, member)?, keys)))?;
+            keys.insert(key);
         }
 
-        // The members are listed in the order of the slots.
-        let mut members = list_items(text.strip_prefix('{')?.strip_suffix('}')?).into_iter().peekable();
         let mut values = Vec::new();
-        for slot in self.entry_slots(entry) {
-            if self.has_tables(self.slots[slot].variable) {
-                let keys = std::iter::from_fn(|| {
-                    let key = self.key_named(slot, members.peek()?)?;
-                    members.next();
-                    Some(key)
+        for (part, keys) in parts.into_iter().zip(keys) {
+            for slot in part.own_slots() {
+                let Slot { variable, indices, .. } = &self.slots[slot];
+                values.push(if self.has_tables(*variable) {
+                    self.handle(slot, keys.iter().map(|key| (&key[..], 1)))
+                } else {
+                    keys.contains(&indices[self.protocol.dimensions(*variable)..]).into()
                 });
-                let keys = keys.collect_vec();
-                values.push(self.handle(slot, keys.iter().map(|key| (&key[..], 1))));
-            } else {
-                values.push(members.next_if_eq(&self.member_name(slot, &[]).as_str()).is_some().into());
             }
         }
-        members.next().is_none().then_some(values)
+        Some(values)
     }
 
-    /// Returns the row for a `member` in the table of `slot`, if that can have it.
-    fn key_named(&self, slot: SlotId, member: &str) -> Option<Vec<i64>> {
+    /// Returns the indices of a `member` in the array to which `slot` belongs, if that can have it.
+    fn key_given(&self, slot: SlotId, member: &Value) -> Option<Vec<i64>> {
         let flat = self.protocol.names.notation.parts[&self.slots[slot].variable].member.as_ref()?;
-        let fields = flat.ty.scalars().into_iter().zip(flat.leaf_texts(member)?);
-        fields.map(|(ty, text)| self.value_named(ty, text?)).collect()
+        let fields = flat.ty.scalars().into_iter().zip(flat.leaves_of(member)?);
+        fields.map(|(ty, leaf)| self.scalar_given(ty, &leaf?)).collect()
     }
 
-    /// Like [`Instance::entry_named`], for an optional value.
-    fn optional_named(&self, entry: Entry, ty: &DataType, text: &str) -> Option<Vec<i64>> {
+    /// Like [`Instance::entry_given`], for an optional value.
+    fn optional_given(&self, entry: Entry, ty: &DataType, given: &Value) -> Option<Vec<i64>> {
         let mut values = Vec::new();
-        for (leaf, text) in self.entry_leaves(entry).into_iter().zip_eq(ty.leaf_texts(text)?) {
-            match text {
-                Some(text) => values.extend(self.entry_named(leaf, text)?),
+        for (leaf, given) in self.entry_leaves(entry).into_iter().zip_eq(ty.leaves_of(given)?) {
+            match given {
+                Some(given) => values.extend(self.entry_given(leaf, &given)?),
                 None => values.extend(self.entry_slots(leaf).map(|slot| self.unused_value(slot))),
             }
         }
         Some(values)
     }
 
-    /// Like [`Instance::entry_named`], for a sequence.
-    fn sequence_named(&self, entry: Entry, elements: &Elements, text: &str) -> Option<Vec<i64>> {
-        let items = list_items(text.strip_prefix('[')?.strip_suffix(']')?);
+    /// Like [`Instance::entry_given`], for a sequence.
+    fn sequence_given(&self, entry: Entry, elements: &Elements, given: &Value) -> Option<Vec<i64>> {
+        let items = given.as_sequence()?;
         let length = self.values(self.slot_type(entry.first)).nth(items.len())?;
         let mut fields = Vec::new();
-        for item in items {
-            fields.extend(elements.ty.leaf_texts(item)?);
+        for item in items.iter() {
+            fields.extend(elements.ty.leaves_of(item)?);
         }
 
         let mut values = vec![length];
         for (position, slot) in self.entry_slots(entry).skip(1).enumerate() {
             if self.is_tabled(entry) {
                 let mut rows = Vec::new();
-                for (at, text) in (0..).zip(fields.iter().skip(position).step_by(elements.cells.len())) {
-                    if let Some(text) = text {
-                        rows.push(([at], self.value_named(self.slot_type(slot), text)?));
+                for (at, leaf) in (0..).zip(fields.iter().skip(position).step_by(elements.cells.len())) {
+                    if let Some(leaf) = leaf {
+                        rows.push(([at], self.scalar_given(self.slot_type(slot), leaf)?));
                     }
                 }
                 values.push(self.handle(slot, rows.iter().map(|(key, value)| (&key[..], *value))));
                 continue;
             }
             values.push(match fields.get(position) {
-                Some(Some(field)) => self.value_named(self.slot_type(slot), field)?,
+                Some(Some(field)) => self.scalar_given(self.slot_type(slot), field)?,
                 _ => self.unused_value(slot),
             });
         }
         Some(values)
-    }
-
-    /// Formats the member for a slot of a set, or for a `row` of its table.
-    fn member_name(&self, slot: SlotId, row: &[i64]) -> String {
-        let Slot { variable, indices, .. } = &self.slots[slot];
-        let typed = self.protocol.variables[*variable].indices.iter().zip(indices.iter().chain(row));
-        let names = typed.map(|(ty, index)| self.value_name(ty, *index)).collect_vec();
-        self.protocol.member_text(*variable, &names).expect("the slot belongs to a set")
     }
 }

@@ -416,7 +416,7 @@ impl<'a> Evaluator<'a> {
 
     /// Returns the slot of a place, and its indices within the table of that slot.
     #[inline]
-    fn address(&mut self, place: &Place) -> Result<(SlotId, Key), Halt> {
+    pub(super) fn address(&mut self, place: &Place) -> Result<(SlotId, Key), Halt> {
         let instance = self.interpreter.instance;
         let owner = self.owner(place)?;
 
