@@ -287,14 +287,16 @@ scenario("an unknown liveness result shows a step that may repeat, and a next st
   await shoot(page, "protocol-liveness-gap");
 });
 
+/** The number of lit nodes is a multiple of three, which no inferred lemma can say. */
+const THREES = `component Node { var lit: bool = false; } var alone: bool = false; system many Node;
+def are_alike(a, b, c: Node) = a != b & b != c & a != c & a.lit == b.lit & b.lit == c.lit;
+action flip(a, b, c: Node) when are_alike(a, b, c) { a.lit := !a.lit; b.lit := !b.lit; c.lit := !c.lit; }
+action answer() when count(j in Node: j.lit) == 1 { alone := true; }
+invariant fresh = !alone;`;
+
 scenario("a counterexample to induction is a table", async (page) => {
   await page.goto(server.address);
-  await upload(
-    page,
-    "Open a file",
-    "quorums.rws",
-    read("tests/cases/rewriting/quorums/read-write-no-lemma.rws"),
-  );
+  await upload(page, "Open a file", "threes.rws", THREES);
   await open(page, "fresh", "unknown");
   await see(page, ".induction th", "Node#1");
   await see(page, ".induction mark", "false → true");

@@ -94,7 +94,7 @@ impl<'a> Model<'a> {
         if protocol.has_value_sorts() && protocol.value_sorts.ideal.is_none() {
             return Err(Unsupported("a translated model"));
         } else if protocol.symbols.len() > MAX_VALUE as usize {
-            return Err(Unsupported("so many enumeration values"));
+            return Err(Unsupported("that number of enumeration values"));
         }
 
         let mut model = Model {

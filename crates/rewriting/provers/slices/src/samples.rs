@@ -5,13 +5,12 @@
 
 mod novelty;
 
-use std::hash::BuildHasher;
-
 use paramcheck_base::define_index;
 use paramcheck_base::index::{Idx, IndexVec};
 use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use rustc_hash::{FxHashMap, FxHashSet};
+use xxhash_rust::xxh3::xxh3_64;
 
 use self::novelty::Novelty;
 use crate::model::evaluate::{Evaluator, below};
@@ -57,6 +56,11 @@ pub(crate) struct Samples {
     /// The state of the current run, and the room for its next.
     here: Vec<i8>,
     next: Vec<i8>,
+}
+
+/// Returns a hash of a state that is the same on all platforms.
+fn fingerprint(state: &State) -> u64 {
+    xxh3_64(&state.iter().map(|cell| cell.cast_unsigned()).collect::<Vec<_>>())
 }
 
 impl Samples {
@@ -256,7 +260,7 @@ impl Samples {
             return false;
         }
         let is_novel = self.novelty.record(model, step, &self.here, &mut self.random);
-        if (is_novel || is_kept) && self.hashes.insert(FxBuildHasher.hash_one(&self.here)) {
+        if (is_novel || is_kept) && self.hashes.insert(fingerprint(&self.here)) {
             let id = self.keep();
             self.seeds.extend(is_novel.then_some(id));
         }

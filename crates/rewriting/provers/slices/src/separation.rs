@@ -69,7 +69,7 @@ pub(crate) struct Found {
 /// The result of a search for a lemma.
 pub(crate) enum Separation {
     /// A lemma, with its error condition.
-    Lemma(Found, Binder),
+    Lemma(Box<Found>, Binder),
     /// This new sample violates the claim that the counterexample is about.
     Refuted(SampleId),
     Impossible,
@@ -104,7 +104,7 @@ impl<'a> Separator<'a> {
             if let Some(error) = error
                 && [DOUBTFUL, GREATEST].contains(&bound)
                 && let Some(sample) =
-                    self.samples.hunt(&self.model, &self.twins(&bindings), error, 2 * HUNT_STEPS)?
+                    self.samples.hunt(&self.model, &self.lookalikes(&bindings), error, 2 * HUNT_STEPS)?
             {
                 return Ok(Separation::Refuted(sample));
             }
@@ -142,11 +142,13 @@ impl<'a> Separator<'a> {
     }
 
     /// Returns the samples that satisfy all literals of the bindings with the most.
-    fn twins(&self, bindings: &[Binding]) -> Vec<SampleId> {
-        let with_twins = bindings.iter().filter(|binding| !binding.twins.is_empty());
-        let richest = with_twins.k_largest_by_key(4, |binding| binding.literals.len());
+    fn lookalikes(&self, bindings: &[Binding]) -> Vec<SampleId> {
+        let with_lookalikes = bindings.iter().filter(|binding| !binding.lookalikes.is_empty());
+        let richest = with_lookalikes.k_largest_by_key(4, |binding| binding.literals.len());
         richest
-            .flat_map(|binding| binding.twins.iter().map(|row| self.tables[&binding.scope].samples[*row]))
+            .flat_map(|binding| {
+                binding.lookalikes.iter().map(|row| self.tables[&binding.scope].samples[*row])
+            })
             .collect()
     }
 
@@ -178,7 +180,7 @@ impl<'a> Separator<'a> {
 
     fn lemma(&mut self, history: Vec<Candidate>, cost: Cost) -> Option<Separation> {
         let (lemma, error) = self.expressed(history.last()?, Origin::Lemma)?;
-        Some(Separation::Lemma(Found { lemma, cost, history }, error))
+        Some(Separation::Lemma(Found { lemma, cost, history }.into(), error))
     }
 
     /// Tests a candidate. If it fails, its table gets a row that refutes it, or else it is banned.

@@ -167,7 +167,7 @@ pub(crate) mod tables {
     /// The number of the latest samples that have refuted a candidate, each of which gets two of the first rows.
     pub(crate) const TELLING_SAMPLES: usize = 400;
     /// The maximum number of rows that are kept as equal to the counterexample.
-    pub(crate) const MAX_TWINS: usize = 48;
+    pub(crate) const MAX_LOOKALIKES: usize = 48;
     /// The maximum number of branchings in the search for one hitting set.
     pub(crate) const MAX_BRANCHINGS: usize = 3_000;
     /// The memory beyond which all tables are dropped.

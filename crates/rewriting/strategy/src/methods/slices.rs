@@ -110,8 +110,19 @@ impl<'p, 's> Search<'p, 's> {
                 }
             };
 
-            let results =
-                proof::prove(self.problem.subject, &self.properties, &proposal, &mut self.names, budget)?;
+            let results = match proof::prove(
+                self.problem.subject,
+                &self.properties,
+                &proposal,
+                &mut self.names,
+                budget,
+            ) {
+                Ok(results) => results,
+                Err(ending) => {
+                    wanted.into_iter().for_each(|position| settle(position, Err(ending.clone())));
+                    break;
+                }
+            };
             for (position, result) in proposal.properties.into_iter().zip(results) {
                 match result {
                     Proved::Yes(decision) => {

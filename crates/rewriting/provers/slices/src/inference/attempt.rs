@@ -4,6 +4,7 @@
 //! although there may be a hundred lemmas.
 
 use std::collections::BTreeSet;
+use std::collections::hash_map::Entry;
 
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -145,9 +146,9 @@ impl Attempt {
     /// Adds the instances of a claim that the last model violates, and returns whether there are any.
     pub(super) fn assume(&mut self, setting: &mut Setting<'_>, claim: ClaimId) -> Result<bool, Stop> {
         let Encoded { encoding, premises } = &mut *setting.encoded;
-        if !premises.contains_key(&claim) {
+        if let Entry::Vacant(entry) = premises.entry(claim) {
             let error = setting.claims.all[claim].error.as_ref().expect("`fault` is no premise");
-            premises.insert(claim, encoding.instances(setting.model, error)?);
+            entry.insert(encoding.instances(setting.model, error)?);
         }
 
         let violated =

@@ -43,26 +43,18 @@ impl Inference<'_> {
         let attempt =
             self.setting(task).and_then(|setting| Attempt::new(setting, task.claim, task.position, needed));
         let Some(mut attempt) = self.separator.model.effort.unless_spent(attempt)? else {
-            return Ok(self.skip(task));
+            self.skip(task);
+            return Ok(());
         };
 
         loop {
             self.separator.model.effort.allow(QUERY_WORK);
             let conflicts = if task.instance == 0 { FIRST_CONFLICTS } else { LATER_CONFLICTS };
             let outcome = attempt.run(self.setting(task)?, conflicts);
-            let counterexample = match self.separator.model.effort.unless_spent(outcome)? {
-                Some(Outcome::Step(counterexample)) => counterexample,
-                Some(Outcome::Start(state)) => {
-                    let sample = self.separator.samples.add(&state);
-                    self.refute_by(sample);
-                    return Ok(self.give_up(task.claim, Status::Abandoned, None));
-                }
-                Some(Outcome::Holds(premises)) => return Ok(self.pass(task, premises)),
-                // The proof for all sizes decides. It gets no premises from a larger instance, whose search has added most claims.
-                Some(Outcome::Undecided(premises)) if task.instance == 0 => {
-                    return Ok(self.pass(task, premises));
-                }
-                Some(Outcome::Undecided(_)) | None => return Ok(self.skip(task)),
+            let outcome = self.separator.model.effort.unless_spent(outcome)?;
+            let Some(Outcome::Step(counterexample)) = outcome else {
+                self.conclude(task, outcome);
+                return Ok(());
             };
 
             let Some(lemma) = self.exclude(task, counterexample)? else { return Ok(()) };
@@ -73,6 +65,7 @@ impl Inference<'_> {
             }
 
             self.sample()?;
+            self.separator.model.effort.pay()?;
             if attempt
                 .assumed()
                 .chain([task.claim])
@@ -80,6 +73,22 @@ impl Inference<'_> {
             {
                 return Ok(());
             }
+        }
+    }
+
+    /// Records the end of an attempt. Without an `outcome`, its work has run out.
+    fn conclude(&mut self, task: Task, outcome: Option<Outcome>) {
+        match outcome {
+            Some(Outcome::Start(state)) => {
+                let sample = self.separator.samples.add(&state);
+                self.refute_by(sample);
+                self.give_up(task.claim, Status::Abandoned, None);
+            }
+            Some(Outcome::Holds(premises)) => self.pass(task, premises),
+            // The proof for all sizes decides. It gets no premises from a later instance, whose search has added most claims.
+            Some(Outcome::Undecided(premises)) if task.instance == 0 => self.pass(task, premises),
+            Some(Outcome::Undecided(_)) | None => self.skip(task),
+            Some(Outcome::Step(_)) => unreachable!("the attempt goes on after a step"),
         }
     }
 
@@ -142,7 +151,7 @@ impl Inference<'_> {
                     task.claim.index(),
                     found.lemma.text
                 );
-                return Ok(Some(self.claims.add(model, Some(error), Some(found))));
+                return Ok(Some(self.claims.add(model, Some(error), Some(*found))));
             }
             Some(Separation::Refuted(sample)) => self.refute_by(sample),
             Some(Separation::Impossible) | None => {

@@ -122,7 +122,7 @@ impl<'m, 'a> Compiler<'m, 'a> {
     }
 
     fn fresh(&mut self, ty: TypeRef) -> Result<Name, Unsupported> {
-        let slot = self.next_slot.try_into().map_err(|_| Unsupported("so many names"))?;
+        let slot = self.next_slot.try_into().map_err(|_| Unsupported("that number of names"))?;
         self.next_slot += 1;
         Ok(Name { slot, ty })
     }
@@ -377,7 +377,7 @@ impl<'m, 'a> Compiler<'m, 'a> {
 
         let binder = Binder { names, conjuncts, stages };
         if self.bindings(&binder) > MAX_BINDINGS {
-            Err(Unsupported("so many nested names"))
+            Err(Unsupported("that number of nested names"))
         } else {
             Ok(binder)
         }

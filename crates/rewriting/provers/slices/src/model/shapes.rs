@@ -205,7 +205,7 @@ impl Model<'_> {
         let kinds =
             instances.iter().flat_map(interactions).map(|(kind, _)| kind).sorted().dedup().collect_vec();
         if kinds.len() > MAX_INTERACTIONS {
-            return Err(Unsupported("so many interactions"));
+            return Err(Unsupported("that number of interactions"));
         }
 
         let bodies = &protocol.written_bodies()[protocol.actions.len()..];

@@ -18,7 +18,7 @@ use crate::model::types::{Kind, TypeRef};
 use crate::slice::{Class, Operand};
 use crate::tuning::costs::{BINDER, Cost, EARLIER_BINDER, INDEX_BINDER};
 use crate::tuning::counts::MAX_COUNTING_BINDERS;
-use crate::tuning::tables::{MAX_ROWS, MAX_TWINS};
+use crate::tuning::tables::{MAX_LOOKALIKES, MAX_ROWS};
 use crate::tuning::vocabulary::{MAX_BINDERS, MAX_BINDINGS, MAX_LITERALS};
 
 /// A component, an index or a member of a set that a binder may stand for.
@@ -49,7 +49,7 @@ pub(super) struct Binding {
     rows: Option<usize>,
     distances: Distances,
     /// Some rows in which all literals hold. Only a count can distinguish them from the counterexample.
-    pub(super) twins: Vec<usize>,
+    pub(super) lookalikes: Vec<usize>,
 }
 
 /// A candidate with its cost.
@@ -146,7 +146,8 @@ impl Separator<'_> {
         self.compare_with_rows(binding);
 
         let mut bound = bound - binding.cost;
-        let mut best = if binding.twins.is_empty() { self.cheapest_cube(binding, None, bound) } else { None };
+        let mut best =
+            if binding.lookalikes.is_empty() { self.cheapest_cube(binding, None, bound) } else { None };
         if binding.scope.len() <= MAX_COUNTING_BINDERS && !binding.objects.iter().any(|object| object.is_wild)
         {
             bound = best.as_ref().map_or(bound, |best| best.cost - 1);
@@ -176,17 +177,17 @@ impl Separator<'_> {
             prices.into_iter().sorted_by_key(|(_, cost)| *cost).take(MAX_LITERALS).unzip();
     }
 
-    /// Brings the twins and the distances of a binding up to date.
+    /// Brings the lookalikes and the distances of a binding up to date.
     fn compare_with_rows(&mut self, binding: &mut Binding) {
         let (source, table) = self.table(&binding.scope);
         if binding.rows != Some(table.len()) {
-            let twins = table.matching(source, &binding.literals, None);
+            let lookalikes = table.matching(source, &binding.literals, None);
             let columns = binding.literals.iter().map(|literal| table.rows(*literal)).collect_vec();
-            source.model.effort.count(columns.len() * twins.len() / 4);
+            source.model.effort.count(columns.len() * lookalikes.len() / 4);
 
             binding.rows = Some(table.len());
-            binding.twins = positions(&twins).take(MAX_TWINS).collect();
-            binding.distances = Distances::new(&columns, twins.len());
+            binding.lookalikes = positions(&lookalikes).take(MAX_LOOKALIKES).collect();
+            binding.distances = Distances::new(&columns, lookalikes.len());
         }
     }
 
@@ -204,9 +205,9 @@ impl Separator<'_> {
         self.model.effort.count(5 + columns.len());
 
         if shortage.is_some() {
-            let mut twins = rows.clone();
-            columns.iter().for_each(|column| intersect(&mut twins, column));
-            if !is_empty(&twins) {
+            let mut lookalikes = rows.clone();
+            columns.iter().for_each(|column| intersect(&mut lookalikes, column));
+            if !is_empty(&lookalikes) {
                 return None;
             }
         }
@@ -223,7 +224,7 @@ impl Separator<'_> {
         Some(Priced { candidate: candidate(&solution.chosen), cost: solution.cost })
     }
 
-    /// Whether a candidate is new, uses all its names, and has at most one count. With more, counts crowd out all else.
+    /// Whether a candidate is new, uses all its names, and has at most one count. With more, counts displace all else.
     fn is_allowed(&self, binding: &Binding, candidate: &Candidate) -> bool {
         let counts = candidate.cube.iter().filter(|literal| self.is_count(**literal)).count();
         let parts = self.terms.parts(candidate.literals());

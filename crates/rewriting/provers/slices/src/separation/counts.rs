@@ -32,15 +32,15 @@ struct Search<'s> {
     literals: &'s [Counted],
     /// The least count in the counterexample.
     quorum: u32,
-    /// For each twin, its least count, and the components that satisfy each literal.
-    twins: Vec<(u32, Vec<Components>)>,
+    /// For each lookalike, its least count, and the components that satisfy each literal.
+    lookalikes: Vec<(u32, Vec<Components>)>,
     bound: Cost,
     found: Vec<(Shortage, Cost)>,
     steps: usize,
 }
 
 impl Separator<'_> {
-    /// Returns the cheapest shortages of the counterexample that none of its twins has, and that cost at most `bound`.
+    /// Returns the cheapest shortages of the counterexample that none of its lookalikes has, and that cost at most `bound`.
     pub(super) fn shortages(
         &mut self,
         binding: &mut Binding,
@@ -64,16 +64,20 @@ impl Separator<'_> {
 
             let (source, table) = self.table(&binding.scope);
             let quorums = table.quorums(source, threshold);
-            let mut twins = binding.twins.iter().map(|row| (quorums[*row], Vec::new())).collect_vec();
+            let mut lookalikes =
+                binding.lookalikes.iter().map(|row| (quorums[*row], Vec::new())).collect_vec();
             for counted in literals {
                 let witnesses = table.witnesses(source, ty, counted.literal);
-                twins.iter_mut().zip(&binding.twins).for_each(|((_, own), row)| own.push(witnesses[*row]));
+                lookalikes
+                    .iter_mut()
+                    .zip(&binding.lookalikes)
+                    .for_each(|((_, own), row)| own.push(witnesses[*row]));
             }
 
             let quorum = self.model.quorum(&self.model.thresholds[threshold], situation.state);
             let all = (0..self.model.values(ty, situation.state).len())
                 .fold(0, |all, component| all | 1 << component);
-            let mut search = Search { threshold, literals, quorum, twins, bound, found, steps: 0 };
+            let mut search = Search { threshold, literals, quorum, lookalikes, bound, found, steps: 0 };
             search.extend(&mut Vec::new(), all, COUNT);
             self.model.effort.count(search.steps / 8);
             found = search.found;
@@ -146,12 +150,12 @@ impl Search<'_> {
             }
 
             chosen.push(position);
-            self.steps += self.twins.len();
+            self.steps += self.lookalikes.len();
             let has_quorum = |(quorum, witnesses): &(u32, Vec<Components>)| {
                 chosen.iter().fold(Components::MAX, |all, position| all & witnesses[*position]).count_ones()
                     >= *quorum
             };
-            if !self.twins.iter().all(has_quorum) {
+            if !self.lookalikes.iter().all(has_quorum) {
                 // Further literals would only lower the count.
             } else if (satisfying & others).count_ones() < self.quorum {
                 let conjunction = chosen.iter().map(|position| self.literals[*position].literal).collect();

@@ -141,7 +141,9 @@ impl<'v> Vocabulary<'v> {
         let field = &self.model.fields[place.field];
         let ty = &self.model.types[operand.ty];
         let is_fitting = |term: &TermId| {
-            ty.is_finite() || ty.sort != Sort::Range || ty.declared.includes(&self.type_of(*term).declared)
+            let own = self.type_of(*term);
+            own.sort == ty.sort
+                && (ty.sort != Sort::Range || own.is_finite() || ty.declared.includes(&own.declared))
         };
         let mut options = self.terms_of(operand.class).filter(is_fitting).take(OPERANDS).collect_vec();
 

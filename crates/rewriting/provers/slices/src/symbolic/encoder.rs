@@ -15,6 +15,9 @@ use crate::tuning::obligations::MAX_GATES;
 /// The effort of looking up one gate.
 const GATE_EFFORT: usize = 2;
 
+/// The maximum number of pairs of values in one computation.
+const MAX_CASES: usize = 2_000;
+
 /// An assignment that a step may make.
 pub(super) struct Write {
     pub(super) field: FieldId,
@@ -141,8 +144,7 @@ impl<'e> Encoder<'e> {
                     let is_invalid = self.circuit.passes(&right, |divisor| divisor <= 0);
                     self.fails(path, is_invalid);
                 }
-                self.circuit
-                    .combined(&left, &right, |left, right| compute(left, *operator, right).unwrap_or(0))
+                self.combined(&left, &right, |left, right| compute(left, *operator, right).unwrap_or(0))
             }
             Node::If(parts) => {
                 let test = self.test(&parts[0], path);
@@ -156,12 +158,21 @@ impl<'e> Encoder<'e> {
                     let path = encoder.circuit.and(path, applies);
                     let summand = encoder.value(summand, path);
                     let summand = encoder.circuit.either(applies, &summand, &fixed(0));
-                    total = encoder.circuit.combined(&total, &summand, Value::saturating_add);
+                    total = encoder.combined(&total, &summand, Value::saturating_add);
                 });
                 total
             }
             _ => lifted(self.test(node, path)),
         }
+    }
+
+    /// Applies an `operation` to two values, unless they have too many cases.
+    fn combined(&mut self, left: &Cases, right: &Cases, operation: impl Fn(Value, Value) -> Value) -> Cases {
+        if left.len() * right.len() > MAX_CASES {
+            self.stopped = self.stopped.and(Err(Stop::Work));
+            return fixed(0);
+        }
+        self.circuit.combined(left, right, operation)
     }
 
     /// Returns a value, which has a runtime error unless it is in a type.
