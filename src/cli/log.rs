@@ -6,7 +6,7 @@ use itertools::Itertools;
 use paramcheck_driver::itf::{self, LogFile};
 use paramcheck_driver::{LogCheck, LogOutcome, text};
 use paramcheck_files::Mode;
-use paramcheck_interface::{Call, Extent, Followed, Gaps, LogEnding, Selection, Trace};
+use paramcheck_interface::{Call, Extent, Failure, Followed, Gaps, LogEnding, Selection, Trace};
 use paramcheck_text::counts::{grouped, plural};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
@@ -45,12 +45,19 @@ impl Request<'_> {
         // Blank out control characters, so that any string in the log can safely be quoted in a message.
         let file =
             itf::read(&printable::blank_json(&self.source.text)).map_err(|error| self.rejected(error))?;
+        if self.source.text.trim().is_empty() {
+            let message = format!("the log `{}` is empty", self.source.name);
+            return Err(Failure::input(&BAD_TRACE, message, "has the implementation written it?").into());
+        }
         let mut subject = Subject::load(session, &self.input_for(&file))?;
 
         let mut whole = None;
+        let mut has_others = false;
         if let Some(selection) = self.selection(&subject, &file)? {
-            let system =
-                subject.family("selecting instances")?.select(&selection, None, &supervisor::budget())?;
+            let family = subject.family("selecting instances")?;
+            let system = family.select(&selection, None, &supervisor::budget())?;
+            has_others =
+                family.instances(&selection, 2, &supervisor::budget()).is_ok_and(|all| all.listed.len() > 1);
             whole = Some(std::mem::replace(&mut subject.model, system));
         }
         let family =
@@ -59,10 +66,18 @@ impl Request<'_> {
         let outcome = session
             .search(|_, budget| LogCheck { log: &file.log, family, kept, budget }.run(&*subject.model))?;
 
-        let (acceptance, description) = self.judge(&file, &outcome, &subject)?;
+        let one_of_several = if has_others { outcome.instance.as_deref() } else { None };
+        let (mut acceptance, mut description) =
+            self.judge(&file, &outcome, &system(&subject, one_of_several))?;
+        if has_others && acceptance == Acceptance::Rejected {
+            acceptance = Acceptance::Undecided;
+            description += ". The selection has other instances; --tree selects one";
+        }
         let Followed { matched, run, .. } = outcome.followed;
         if let Some(run) = run {
-            if let Some(path) = self.output {
+            if let Some(path) = self.output
+                && acceptance == Acceptance::Accepted
+            {
                 let written = trace::write(path, Mode::Replace, &run, &subject.source.name);
                 session.recover(written.map_err(Error::from))?;
             }
@@ -109,10 +124,9 @@ impl Request<'_> {
         &self,
         file: &LogFile,
         outcome: &LogOutcome,
-        subject: &Subject,
+        system: &str,
     ) -> Result<(Acceptance, String), Error> {
         let Followed { matched, run, ending } = &outcome.followed;
-        let system = components(subject).map(|components| format!(" with {components}")).unwrap_or_default();
         Ok(match ending {
             LogEnding::Complete => (
                 Acceptance::Accepted,
@@ -169,14 +183,19 @@ impl Request<'_> {
     }
 }
 
-/// Describes the components of the instance, as in `3 Client`, unless the model is a single system.
-fn components(subject: &Subject) -> Option<String> {
-    match subject.model.summary().scope.extent {
-        Extent::Instance { components, .. } | Extent::Sizes { components, .. } if !components.is_empty() => {
-            Some(components)
-        }
-        _ => None,
-    }
+/// Describes the instance and the parameters, as in ` with 3 Client and BUG=1`. The file may have chosen both.
+fn system(subject: &Subject, one_of_several: Option<&str>) -> String {
+    let scope = subject.model.summary().scope;
+    let components = match scope.extent {
+        _ if let Some(tree) = one_of_several => format!("the instance `{tree}`"),
+        Extent::Instance { components, .. } | Extent::Sizes { components, .. } => components,
+        Extent::AllSizes | Extent::System => String::new(),
+    };
+    let parameters =
+        scope.settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
+
+    let parts = [components, parameters].into_iter().filter(|part| !part.is_empty()).join(" and ");
+    if parts.is_empty() { parts } else { format!(" with {parts}") }
 }
 
 /// Explains in a sentence why the search may have missed a run, if it may.

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use paramcheck_driver::{Sampled, Sampling, with_simulator};
 use paramcheck_files::Mode;
-use paramcheck_interface::{CheckResult, PropertyId, Selection};
+use paramcheck_interface::{CheckResult, End, PropertyId, Selection};
 use paramcheck_text::counts::plural;
 
 use super::error::Error;
@@ -63,7 +63,9 @@ impl WrittenRuns<'_> {
             let source = subject.source.name.as_str();
             let started = Instant::now();
             let mut failure = None;
+            let mut cut_short = 0;
             let sampled = self.sampling.run(&*subject.model, properties, budget, &mut |number, run| {
+                cut_short += usize::from(run.steps.len() < self.sampling.steps && run.end == End::Open);
                 failure = trace::write(&self.path(number), Mode::Generated, run, source).err();
                 if failure.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             });
@@ -81,6 +83,12 @@ impl WrittenRuns<'_> {
                 plural(runs as usize, "run"),
                 files::name(Path::new(self.pattern))
             ));
+            if cut_short > 0 {
+                session.note(&format!(
+                    "a limit has ended {} early; if the model has `nat` or `seq`, raise --bound",
+                    plural(cut_short, "run")
+                ));
+            }
             stop.map_or(Ok(()), |stop| Err(stop.into()))
         })
     }

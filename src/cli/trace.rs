@@ -140,6 +140,12 @@ pub(super) struct Traced {
     pub truth: Option<Truth>,
 }
 
+/// Whether a text is meant as a trace file, or as the output of `--json`.
+pub(super) fn is_trace(text: &str) -> bool {
+    let object = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(text);
+    object.is_ok_and(|object| object.contains_key("steps") || object.contains_key("results"))
+}
+
 impl Traced {
     /// Reads the trace in `source` and loads its model. A property selected on the command line replaces the trace's own
     /// property.

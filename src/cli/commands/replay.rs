@@ -76,7 +76,8 @@ impl Run for Arguments {
         }
         Format::JSON.check_option("--trace", self.output.trace.as_deref(), session.languages)?;
 
-        if itf::is_log(&source.text) {
+        // Only a log needs an instance, so with one, a damaged file gets the errors of a log.
+        if itf::is_log(&source.text) || self.scope.is_given() && !trace::is_trace(&source.text) {
             if self.properties.is_given() {
                 return Err(Error::usage(
                     "a log has no property: write its run with --trace, and replay that",

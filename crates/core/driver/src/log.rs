@@ -39,7 +39,7 @@ pub struct LogOutcome {
     /// Its bounds.
     pub bounds: Vec<Bound>,
     /// Its instance, as accepted by `--tree`.
-    instance: Option<String>,
+    pub instance: Option<String>,
 }
 
 impl LogCheck<'_> {

@@ -114,7 +114,7 @@ impl Sampling {
                 violated = violated.or(Some(tally.property));
             }
         }
-        simulator.save(violated, budget)
+        simulator.save(violated, &budget.for_evidence())
     }
 }
 
@@ -138,10 +138,12 @@ impl<'a> Tally<'a> {
         end: &End,
         budget: &Budget,
     ) -> Result<bool, Halt> {
-        // Testing each state for these would list all its steps.
+        // Testing each state for these would list all its steps, so only the last one is tested.
         let is_about_end = self.property.inclusion == Inclusion::IfViolated
-            || matches!(self.property.name.as_str(), "deadlock" | "fault");
-        if !self.is_supported() || is_about_end && matches!(end, End::Open | End::Terminated) {
+            || self.property.kind == Kind::Error
+                && matches!(self.property.name.as_str(), "deadlock" | "fault");
+        let ends_well = is_about_end && matches!(end, End::Open | End::Terminated);
+        if !self.is_supported() || ends_well && simulator.violates(self.id) != Ok(true) {
             return Ok(false);
         }
 
@@ -149,6 +151,8 @@ impl<'a> Tally<'a> {
             Ok(Truth::Violated) => {
                 self.violating += 1;
                 if self.first.is_none() {
+                    // If a limit ends the search for a shorter one, the whole run remains.
+                    self.first = Some((number, simulator.save(Some(self.property), &budget.for_evidence())?));
                     self.first = Some((number, self.counterexample(simulator, budget)?));
                 }
                 return Ok(true);
@@ -183,7 +187,8 @@ impl<'a> Tally<'a> {
             scope.settings.fairness = None;
         }
 
-        let runs = sampled.runs as usize;
+        // A limit may have ended the last run after its violation was found.
+        let runs = self.violating.max(sampled.runs as usize);
         let first = self.first.as_ref().map(|(number, _)| *number);
         let mut text =
             format!("violated in {} of {} with seed {seed}", grouped(self.violating), plural(runs, "run"));

@@ -84,9 +84,12 @@ pub fn read(text: &str) -> Result<LogFile, Diagnostic> {
             serde_json::from_str(state).map_err(|it| malformed(text, state, &it))?;
         let has_first_index = object.remove(META).is_some_and(|meta| meta["index"] == 0);
         let entry = entry(object).map_err(|problem| invalid(&problem, span))?;
-        if position == 0
-            && (is_document || has_first_index || entry.action.is_none() && entry.arguments.is_empty())
-        {
+        // A logger may count its steps from 0, and must not lose the first.
+        let is_initial = match entry.action.as_deref() {
+            None => is_document || has_first_index || entry.arguments.is_empty(),
+            Some(action) => action == "init" && (is_document || has_first_index),
+        };
+        if position == 0 && is_initial {
             file.log.initial = entry.state;
             file.spans[0] = span;
         } else {

@@ -95,7 +95,9 @@ impl Instance<'_> {
         let Some(id) = ty.component().filter(|id| protocol.value_sort(*id).is_some()) else { return false };
         let text = given.as_present().map(Value::to_string).unwrap_or_default();
         if protocol.is_unbounded_number(ty) {
-            return text.parse().is_ok_and(|number: i64| number >= 0 || protocol.is_signed(ty));
+            // The number may exceed 64 bits.
+            let digits = if protocol.is_signed(ty) { text.strip_prefix('-').unwrap_or(&text) } else { &text };
+            return !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
         }
         let number = text
             .strip_prefix(protocol.architecture.types[id].name.as_str())
