@@ -85,7 +85,8 @@ fn every_kind_of_value_becomes_a_rust_value() {
 
         // Only `write` is enabled at first.
         let Post { net, queue, last, nodes, action, picks } = &trace.states[1].value;
-        let (to, stamp) = (picks.n.clone().unwrap(), picks.s.unwrap());
+        let to = picks.n.clone().unwrap();
+        let stamp = picks.s.unwrap();
         assert_eq!((action.as_str(), queue.as_slice(), last), ("write", &[true][..], &picks.n));
         assert!(nodes[&to].sent[&stamp]);
         assert_eq!(*net, BTreeSet::from([Message::Letter { to, stamp }, Message::Ping]));

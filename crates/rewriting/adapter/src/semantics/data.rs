@@ -58,9 +58,10 @@ impl Reference<'_> {
     /// Returns the usage of a step that makes these `changes`.
     pub(super) fn usage_of(&self, from: &State, step: &Step, changes: &[Change]) -> Usage {
         let variables = self.variables();
-        let (Ok(to), true) = (&step.target, variables.contents.contains(&Contents::Messages)) else {
+        let Ok(to) = &step.target else { return Usage::default() };
+        if !variables.contents.contains(&Contents::Messages) {
             return Usage::default();
-        };
+        }
 
         let mut transfers = Vec::new();
         for Change { variable, value } in

@@ -32,7 +32,7 @@ pub(super) enum Form {
     Read(FieldId, SmallVec<[TermId; 4]>),
 }
 
-/// What follows from the form of a term.
+/// The static properties of a term, such as its type and its cost.
 pub(super) struct Term {
     pub(super) ty: TypeRef,
     pub(super) cost: Cost,
@@ -53,7 +53,7 @@ pub(super) enum Condition {
     Below([TermId; 2], Value),
 }
 
-/// What follows from the form of a literal.
+/// The static properties of a literal, such as its cost.
 pub(super) struct Literal {
     pub(super) cost: Cost,
     pub(super) level: Option<usize>,

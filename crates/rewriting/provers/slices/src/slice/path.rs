@@ -507,7 +507,8 @@ impl<'p> Path<'p> {
             let Source::Place(field, operands) = &self.values[place].origin else {
                 unreachable!("it was read")
             };
-            let (field, operands) = (*field, operands.clone());
+            let field = *field;
+            let operands = operands.clone();
 
             for provenance in self.model.provenances.iter().filter(|provenance| provenance.field == field) {
                 for (slot, operand) in provenance.operands.iter().zip_eq(&operands) {
