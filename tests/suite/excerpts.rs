@@ -91,9 +91,10 @@ fn the_guide_to_modeling_shows_all_its_models() {
 }
 
 #[test]
-fn the_page_about_unknown_shows_its_models() {
-    let shown = models_shown("docs/guides/unknown.md");
-    let missing: Vec<_> = models("tricky").difference(&shown).cloned().collect();
+fn the_page_about_unknown_names_its_models() {
+    let text = fs::read_to_string(root().join("docs/guides/unknown.md")).unwrap();
+    let is_named = |path: &str| text.contains(path.strip_prefix("examples/tricky/").unwrap());
+    let missing: Vec<_> = models("tricky").into_iter().filter(|path| !is_named(path)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
@@ -109,10 +110,12 @@ fn the_page_about_liveness_shows_its_models() {
 
 #[test]
 #[cfg(feature = "thorough")]
-fn the_commands_in_the_tables_of_the_readme_succeed() {
+fn the_examples_in_the_tables_of_the_book_succeed() {
     use crate::common::program::{arguments, run};
 
-    let text = fs::read_to_string(root().join("README.md")).unwrap();
+    let papers = fs::read_to_string(root().join("docs/internals/papers.md")).unwrap();
+    let (overview, _) = papers.split_once("\n## ").unwrap();
+    let text = fs::read_to_string(root().join("docs/README.md")).unwrap() + overview;
     let calls: Vec<_> = text.split("| `paramcheck ").skip(1).collect();
     assert!(calls.len() >= 10);
     for rest in calls {

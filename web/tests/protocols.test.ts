@@ -276,7 +276,7 @@ scenario("a model without components has only bounds", async (page) => {
 
 scenario("an unknown liveness result shows a step that may repeat, and a next step", async (page) => {
   await page.goto(server.address);
-  const guide = read("docs/guides/liveness.md").toString();
+  const guide = read("docs/guides/liveness-proofs.md").toString();
   const model = guide.split("Save this as `lookup.rws`:\n\n```rws\n")[1]?.split("```")[0] ?? "";
   await upload(page, "Open a file", "lookup.rws", model);
   await open(page, "found", "unknown");
