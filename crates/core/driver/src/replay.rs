@@ -286,7 +286,8 @@ pub fn replay_on(model: &dyn Model, trace: &Trace, budget: &Budget) -> Result<Re
         }
         let id = id.ok_or_else(|| invalid("the trace has witnesses, but no property".to_owned()))?;
         if !simulator.has_witnesses(id, &trace.witnesses, budget).map_err(failed)? {
-            return Err(invalid(format!("the violation is not witnessed by {}", trace.witnesses.join(", "))));
+            let witnesses = trace.witnesses.iter().format(", ");
+            return Err(invalid(format!("the violation is not witnessed by {witnesses}")));
         }
         Ok(Replayed { trace: Trace { witnesses: trace.witnesses.clone(), ..saved }, truth, caveat })
     })

@@ -7,7 +7,7 @@ use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_base::random::Random;
 use paramcheck_interface::{
     Bound, Bug, Enabled, End, Event, Failure, Followed, Halt, Log, Mismatch, Model, Property, PropertyId,
-    Run, Semantics, Simulator, Start, Step, Stuck, Trace, Truth, Value, Variable,
+    Run, Semantics, Simulator, Start, Step, Stuck, Trace, Truth, Value, Variable, Witness,
 };
 
 use crate::replay::{Recorded, describe, end_in, mismatch, record, replay};
@@ -343,7 +343,7 @@ impl<S: Semantics> Simulator for Walk<S> {
     fn has_witnesses(
         &mut self,
         property: PropertyId,
-        witnesses: &[String],
+        witnesses: &[Witness],
         budget: &Budget,
     ) -> Result<bool, Halt> {
         let run = self.run()?;

@@ -32,7 +32,7 @@ pub use model::{
     Summary, Vacuity, WithSimulator,
 };
 pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
-pub use paramcheck_text::value::{Field, Value};
+pub use paramcheck_text::value::{Field, Value, Witness};
 pub use result::{
     Advice, Assumption, Bound, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope,
     Status, Symbolic, Unknown, Verdict,

@@ -10,7 +10,7 @@ use paramcheck_base::random::Random;
 
 use crate::{
     Bound, Call, Candidates, Change, End, Event, Failure, FalseConjunct, Followed, Gaps, Log, Property,
-    PropertyId, Step, Stuck, Trace, Usage, Value, Variable, Wanted,
+    PropertyId, Step, Stuck, Trace, Usage, Value, Variable, Wanted, Witness,
 };
 
 /// The operational semantics of one system, as its language defines it. It never uses an engine's packed
@@ -172,7 +172,7 @@ pub trait Semantics {
         &mut self,
         _property: PropertyId,
         _run: &Run<Self::State, Self::Step>,
-        _witnesses: &[String],
+        _witnesses: &[Witness],
         _budget: &Budget,
     ) -> Result<bool, Halt> {
         Ok(false)
@@ -368,7 +368,7 @@ pub trait Simulator {
     fn has_witnesses(
         &mut self,
         property: PropertyId,
-        witnesses: &[String],
+        witnesses: &[Witness],
         budget: &Budget,
     ) -> Result<bool, Halt>;
     /// Returns how the run ends or continues at the current position.

@@ -9,7 +9,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use paramcheck_text::source::Span;
-use paramcheck_text::value::{Field, Value};
+use paramcheck_text::value::{Field, Value, Witness};
 use serde::{Deserialize, Serialize};
 
 use crate::{Property, Settings};
@@ -41,8 +41,9 @@ pub struct Trace {
     /// The behavior of the run after its last step.
     pub end: End,
     /// The agents that witness the violation: those that satisfy the error condition, or those that starve.
-    #[serde(default)]
-    pub witnesses: Vec<String>,
+    #[serde(default, with = "stored::witnesses")]
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
+    pub witnesses: Vec<Witness>,
     /// The part of the violated invariant that is false for the witnesses. Replay ignores it, and computes it again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub false_conjunct: Option<FalseConjunct>,
@@ -69,6 +70,12 @@ impl Trace {
             false_conjunct: None,
             stuck: None,
         }
+    }
+
+    /// Lists the agents that the witnesses name, also in the fields of a record. Other scalars are listed too.
+    pub fn witness_agents(&self) -> Vec<String> {
+        let scalars = self.witnesses.iter().flat_map(|witness| witness.value.scalars());
+        scalars.map(|scalar| scalar.to_string()).collect()
     }
 
     /// Returns the value of each variable after the first `steps` steps.
@@ -157,9 +164,25 @@ pub enum Selector {
     Index(Value),
 }
 
+impl fmt::Display for Selector {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Selector::Name(name) => name.fmt(formatter),
+            Selector::Index(index) => index.fmt(formatter),
+        }
+    }
+}
+
 impl Variable {
     /// The name of a control state in a [path](Variable::path).
     pub const STATE: &str = "state";
+
+    /// Returns the part of the [path](Variable::path) below the agent. A control state has none.
+    pub fn place(&self) -> &[Selector] {
+        // The path of an agent's variable begins with the type and the agent.
+        let owner_length = if self.agent.is_empty() { 0 } else { 2 };
+        self.name.as_ref().and(self.path.get(owner_length..)).unwrap_or_default()
+    }
 }
 
 /// The kinds of values that a sequence chart distinguishes.
@@ -272,6 +295,14 @@ pub struct Update {
 }
 
 impl Step {
+    /// Lists the scalars among the arguments.
+    pub fn argument_scalars(&self) -> Vec<Value> {
+        if self.call.action.is_empty() {
+            return stored::words_of_label(&self.event.label);
+        }
+        self.call.arguments.iter().flat_map(|argument| argument.value.scalars()).collect()
+    }
+
     /// Describes one of the changes. A set shows only the members that it loses and gains.
     pub fn updates(&self, change: &Change) -> Vec<Update> {
         let mut updates = Vec::new();

@@ -74,8 +74,8 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
             rows.push(reader.row(omitted.clone(), None));
         }
     }
-    for name in witness_agents(trace) {
-        if let Some(&agent) = reader.index.get(name) {
+    for name in trace.witness_agents() {
+        if let Some(&agent) = reader.index.get(name.as_str()) {
             lifelines[agent].witness_state =
                 Some(reader.describe(agent, |variable| reader.is_control(variable)));
         }
@@ -92,18 +92,6 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
         notes.push(format!("{} not shown", plural(count, "idle agent")));
     }
     Ok(Chart { trace, style, lifelines, index: reader.index, order, rows, deliveries, notes }.render())
-}
-
-/// Returns the agents that witness a violation. A witness may also name a quantified variable, as in
-/// `i = Cache#1` or `m = {src: Cache#1}`.
-pub fn witness_agents(trace: &Trace) -> impl Iterator<Item = &str> {
-    trace.witnesses.iter().flat_map(|witness| {
-        let value = witness.split_once(" = ").map_or(witness.as_str(), |(_, value)| value);
-        if !value.starts_with('{') {
-            return vec![value];
-        }
-        value.split([',', '}']).filter_map(|field| Some(field.rsplit_once(": ")?.1)).collect()
-    })
 }
 
 /// Returns the caption for a state or run that violates `property`.

@@ -21,7 +21,7 @@ pub mod palette;
 
 use std::fmt;
 
-pub use chart::{ChartStyle, chart, violation, witness_agents};
+pub use chart::{ChartStyle, chart, violation};
 use paramcheck_interface::Failure;
 use paramcheck_text::diagnostic::codes::input::UNDRAWABLE;
 

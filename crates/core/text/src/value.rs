@@ -53,6 +53,43 @@ impl Field {
     }
 }
 
+/// A reason why a state or a run violates a property: an agent, or the value of a quantified name as in `i = Cache#1`.
+#[derive(Clone, Debug)]
+pub struct Witness {
+    /// The quantified name, if there is one.
+    pub name: Option<String>,
+    /// The value or the agent.
+    pub value: Value,
+}
+
+impl Witness {
+    /// Creates the witness that is an agent.
+    pub fn agent(name: impl Into<String>) -> Witness {
+        Witness { name: None, value: Value::Text(name.into()) }
+    }
+
+    /// Creates the witness that is the value of a quantified name.
+    pub fn named(name: impl Into<String>, value: Value) -> Witness {
+        Witness { name: Some(name.into()), value }
+    }
+}
+
+/// A witness equals its text in a trace file.
+impl PartialEq for Witness {
+    fn eq(&self, other: &Witness) -> bool {
+        self.name == other.name && self.value.prints_as(&other.value.to_string())
+    }
+}
+
+impl fmt::Display for Witness {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.name {
+            Some(name) => write!(formatter, "{name} = {}", self.value),
+            None => self.value.fmt(formatter),
+        }
+    }
+}
+
 impl Value {
     /// The absent value of an optional type.
     pub const NONE: Value = Value::Optional(None);

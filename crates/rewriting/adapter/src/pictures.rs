@@ -23,7 +23,7 @@ use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_interface::{About, Bug, Failure, Needs, Output, Trace, Wait};
 use paramcheck_picture::automata::{Automaton, INTERNAL, State, Transition};
-use paramcheck_picture::{MAX_COMPONENTS, automata, key, violation, witness_agents};
+use paramcheck_picture::{MAX_COMPONENTS, automata, key, violation};
 use paramcheck_rewriting_rules::component::{ComponentType, StateId, TypeId};
 use paramcheck_rewriting_rules::error::NamedError;
 use paramcheck_rewriting_rules::rule::InteractionId;
@@ -208,7 +208,7 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
         if error.is_none() && position == length {
             view.caption.extend(trace.property.as_ref().map(violation));
             let components = scene.net.components();
-            let agents: BTreeSet<&str> = witness_agents(trace).collect();
+            let agents: BTreeSet<String> = trace.witness_agents().into_iter().collect();
             view.marked
                 .extend(components.indices().filter(|&id| agents.contains(components[id].name.as_str())));
         }

@@ -10,7 +10,7 @@ mod logs;
 pub(crate) mod termination;
 pub(crate) mod unfair;
 pub(crate) mod validation;
-mod variables;
+pub(crate) mod variables;
 pub(crate) mod waits;
 pub(crate) mod witnesses;
 
@@ -26,7 +26,7 @@ use paramcheck_checker::concrete::{fault_position, relevant_scope};
 use paramcheck_interface::{
     Bound, Bug, Call, Candidates, Change, CheckResult, Decided, Detail, Enabled, End, Event, FalseConjunct,
     Form, Gaps, Halt, Log, Participant, Property, PropertyId, Run, Scope, Semantics, Start, Stuck, Trace,
-    Truth, Usage, Value, Wanted,
+    Truth, Usage, Value, Wanted, Witness,
 };
 use paramcheck_rewriting_protocol::clocks::Abstraction;
 use paramcheck_rewriting_protocol::goal;
@@ -140,7 +140,7 @@ impl<'a> Reference<'a> {
     }
 
     /// Names the components, or the values of quantified names, that make an error condition true.
-    fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<String>, Stop> {
+    fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<Witness>, Stop> {
         let on_net = self
             .model
             .trivial
@@ -151,7 +151,7 @@ impl<'a> Reference<'a> {
         let system = self.model.shown_system();
         let net = unfold(system, &Expansion::lift(system, self.instance.net.tree()));
         let components = pictures::witnesses(system, &net, &on_net.formula, &self.instance.marking(state));
-        Ok(components.into_iter().flatten().map(|component| self.name(component)).collect())
+        Ok(components.into_iter().flatten().map(|component| Witness::agent(self.name(component))).collect())
     }
 
     fn explainer<'s>(&'s self, state: &'s State) -> Explainer<'s> {
@@ -264,7 +264,7 @@ impl<'a> Reference<'a> {
         &self,
         temporal: &Temporal,
         run: &Run<Concrete, Step>,
-        given: &[String],
+        given: &[Witness],
     ) -> Result<Truth, Halt> {
         if let (Temporal::LocalDeadlock(local), []) = (temporal, given) {
             let last = run.steps.iter().rev().find_map(|step| step.target.as_ref().ok());
@@ -283,7 +283,7 @@ impl<'a> Reference<'a> {
         let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
         let bound = witnesses::obligations_with(self.instance, temporal, given);
         for (position, obligation) in obligations.iter().enumerate() {
-            let is_named = obligation.component.is_some_and(|id| given == [self.name(id)]);
+            let is_named = obligation.component.is_some_and(|id| given == [Witness::agent(self.name(id))]);
             if !given.is_empty() && !is_named && !bound.contains(&position) {
                 continue;
             }
@@ -574,15 +574,14 @@ impl Semantics for Reference<'_> {
         }
     }
 
-    /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names. A trace file has the
-    /// arguments only in the label.
+    /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names.
     fn matching(&mut self, state: &Concrete, wanted: &paramcheck_interface::Step) -> Result<Vec<Step>, Halt> {
+        let arguments = wanted.argument_scalars();
+        let changed = wanted.changes.iter().flat_map(|change| change.value.scalars());
+        let names = changed.chain(arguments.iter().cloned()).map(|scalar| scalar.to_string()).collect_vec();
         let mut known = self.interpreter.known(&state.values);
-        let values = wanted.changes.iter().map(|change| change.value.to_string()).collect_vec();
-        let texts = [&wanted.event.label].into_iter().chain(&values);
-        let words = texts.flat_map(|text| text.split([' ', ',', '(', ')', '[', ']', '}'])).collect_vec();
         for sort in known.indices() {
-            known[sort].extend(words.iter().filter_map(|word| self.instance.sort_value_named(sort, word)));
+            known[sort].extend(names.iter().filter_map(|name| self.instance.sort_value_named(sort, name)));
         }
 
         // Of the outcomes of `any`, only the one with the wanted changes is needed.
@@ -594,12 +593,12 @@ impl Semantics for Reference<'_> {
                 self.fill(&mut guide, entry, &values);
             }
         }
-        let numbers = wanted
-            .event
-            .label
-            .split([' ', ',', '(', ')', '}'])
-            .filter_map(|word| word.parse().ok())
-            .collect();
+        let mut numbers = Vec::new();
+        for argument in arguments {
+            if let Value::Int(number) = argument {
+                numbers.push(number);
+            }
+        }
         Ok(self.interpreter.selecting(Selection::Numbers(numbers)).steps_toward(
             &state.values,
             &known,
@@ -653,7 +652,7 @@ impl Semantics for Reference<'_> {
         &mut self,
         property: PropertyId,
         run: &Run<Concrete, Step>,
-        given: &[String],
+        given: &[Witness],
         _: &Budget,
     ) -> Result<bool, Halt> {
         match self.goal(property)? {

@@ -52,7 +52,7 @@ impl Layout {
             return false;
         }
 
-        let position = *self.positions.entry(text(first)).or_insert(self.parts.len());
+        let position = *self.positions.entry(first.to_string()).or_insert(self.parts.len());
         if position == self.parts.len() {
             let part =
                 if rest.is_empty() { Part::Variable(variable) } else { Part::Nested(Layout::default()) };
@@ -140,14 +140,7 @@ impl Layout {
     }
 
     pub(super) fn selectors(&self) -> Vec<String> {
-        self.parts.iter().map(|(selector, _)| text(selector)).collect()
-    }
-}
-
-fn text(selector: &Selector) -> String {
-    match selector {
-        Selector::Name(name) => name.clone(),
-        Selector::Index(index) => index.to_string(),
+        self.parts.iter().map(|(selector, _)| selector.to_string()).collect()
     }
 }
 

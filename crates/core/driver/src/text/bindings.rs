@@ -1,11 +1,12 @@
 //! The values of one agent as a reader sees them: whole records, and arrays without repetition.
 //!
-//! A state has one variable for each field of each element. Their names show the structure, as in `log[2].term`.
+//! A state has one variable for each field of each element. Its place shows the structure, as `log`, `2` and `term`.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use itertools::Itertools;
+use paramcheck_interface::Selector;
 
 /// The minimum number of equal elements of an array that are written as one.
 const MIN_FOLDED: usize = 2;
@@ -15,6 +16,8 @@ const MIN_FOLDED: usize = 2;
 pub struct Binding {
     /// The name; empty for a control state.
     pub name: String,
+    /// The variable, its indices and its fields. It may be empty for a plain variable.
+    pub place: Vec<Selector>,
     /// `=`, or else `+=` or `-=` if the value lists the members that a set has gained or lost.
     pub operator: &'static str,
     /// The value, in the model's syntax.
@@ -29,19 +32,35 @@ impl Binding {
         !self.is_changed && self.array().is_some()
     }
 
+    /// Returns the name of the array, if this is one of its elements.
     fn array(&self) -> Option<&str> {
-        self.name.split_once('[').map(|(array, _)| array)
+        match &self.place[..] {
+            [Selector::Name(array), Selector::Index(_), ..] => Some(array),
+            _ => None,
+        }
     }
 
-    /// Removes the record from the name of a field, and returns it.
-    fn take_record(&mut self) -> Option<String> {
-        // An index may contain a dot, as in `Clock#1.5`.
-        let start = self.name.rfind(']').unwrap_or(0);
-        let dot = start + self.name[start..].find('.')?;
-        let record = self.name[..dot].to_owned();
-        self.name.drain(..=dot);
+    /// Turns a field into a binding inside its record, and returns the place of that record.
+    fn take_record(&mut self) -> Option<Vec<Selector>> {
+        let indices = self.place.iter().skip(1).position(|selector| matches!(selector, Selector::Name(_)))?;
+        let record = self.place.drain(..=indices).collect();
+        self.name = place_name(&self.place);
         Some(record)
     }
+}
+
+/// Formats a place, as in `log[2].term` or `sent[a, b]`.
+fn place_name(place: &[Selector]) -> String {
+    let mut name = String::new();
+    let are_indices = |left: &Selector, right: &Selector| matches!((left, right), (Selector::Index(_), Selector::Index(_)));
+    for part in place.chunk_by(are_indices) {
+        match &part[0] {
+            Selector::Name(variable) if name.is_empty() => name += variable,
+            Selector::Name(field) => name += &format!(".{field}"),
+            Selector::Index(_) => name += &format!("[{}]", part.iter().format(", ")),
+        }
+    }
+    name
 }
 
 impl fmt::Display for Binding {
@@ -58,13 +77,14 @@ pub fn join_records(bindings: Vec<Binding>) -> Vec<Binding> {
     let mut joined = Vec::new();
     let mut records: BTreeMap<String, Vec<Binding>> = BTreeMap::new();
     for mut binding in bindings {
-        let Some(name) = binding.take_record() else {
+        let Some(place) = binding.take_record() else {
             joined.push(binding);
             continue;
         };
+        let name = place_name(&place);
         let fields = records.entry(name.clone()).or_default();
         if fields.is_empty() {
-            joined.push(Binding { name, ..binding.clone() });
+            joined.push(Binding { name, place, ..binding.clone() });
         }
         fields.push(binding);
     }

@@ -85,9 +85,10 @@ pub fn last_steps(trace: &Trace, skipped: usize, style: &Style, indent: usize) -
         let place = definition.as_ref().map(|name| format!(", in `{name}`")).unwrap_or_default();
         text += &margins.wrap(&format!("false conjunct: `{condition}`{place}"));
     }
-    let are_stuck = trace.stuck.as_ref().is_some_and(|stuck| stuck.agents == trace.witnesses);
-    if !trace.witnesses.is_empty() && !are_stuck {
-        text += &margins.wrap(&format!("witnesses: {}", trace.witnesses.join(", ")));
+    let witnesses = trace.witnesses.iter().map(ToString::to_string).collect_vec();
+    let are_stuck = trace.stuck.as_ref().is_some_and(|stuck| stuck.agents == witnesses);
+    if !witnesses.is_empty() && !are_stuck {
+        text += &margins.wrap(&format!("witnesses: {}", witnesses.join(", ")));
     }
     text
 }
@@ -134,6 +135,7 @@ fn rows<'a>(
     let shown = (0..variables.len().min(values.len())).filter(|&index| is_full || !variables[index].internal);
     let binding = |index: usize| Binding {
         name: variables[index].name.clone().unwrap_or_default(),
+        place: variables[index].place().to_vec(),
         operator: "=",
         value: values[index].to_string(),
         is_changed: is_changed(index),

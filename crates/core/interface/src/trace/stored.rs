@@ -1,6 +1,7 @@
-//! The form of a [`Value`] in a trace file and in the output of `--json`. The functions serve serde's attribute `with`.
+//! The form of values and witnesses in a trace file and in the output of `--json`. Most functions serve serde's
+//! attribute `with`.
 
-use paramcheck_text::value::Value;
+use paramcheck_text::value::{Value, Witness};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The value of a variable.
@@ -55,4 +56,30 @@ pub(super) mod list {
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Value>, D::Error> {
         Ok(Vec::<Stored>::deserialize(deserializer)?.into_iter().map(Value::from).collect())
     }
+}
+
+/// The same for the witnesses, each of which is stored as its text.
+pub(super) mod witnesses {
+    use super::{Deserialize, Deserializer, Serializer, Value, Witness};
+
+    pub(crate) fn serialize<S: Serializer>(witnesses: &[Witness], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(witnesses.iter().map(Witness::to_string))
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Witness>, D::Error> {
+        let mut witnesses = Vec::new();
+        for text in Vec::<String>::deserialize(deserializer)? {
+            witnesses.push(match text.split_once(" = ") {
+                Some((name, value)) => Witness::named(name, Value::Text(value.to_owned())),
+                None => Witness::agent(text),
+            });
+        }
+        Ok(witnesses)
+    }
+}
+
+/// Splits the label of a step from a trace file, which has the arguments nowhere else.
+pub(super) fn words_of_label(label: &str) -> Vec<Value> {
+    let words = label.split([' ', ',', '(', ')', '[', ']', '{', '}']);
+    words.map(|word| word.parse().map_or_else(|_| Value::Text(word.to_owned()), Value::Int)).collect()
 }

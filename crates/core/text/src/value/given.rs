@@ -69,6 +69,21 @@ impl Value {
         }
     }
 
+    /// Lists the parts of the value that have no parts themselves, such as `Cache#1` and `2` for `[{to: Cache#1, term: 2}]`.
+    pub fn scalars(&self) -> Vec<Value> {
+        let fields = self.as_record().or_else(|| Some(self.as_variant()?.1));
+        if let Some(fields) = fields.filter(|fields| !fields.is_empty()) {
+            return fields.iter().flat_map(|field| field.value.scalars()).collect();
+        }
+        if let Some(members) = self.as_set().or_else(|| self.as_sequence()) {
+            return members.iter().flat_map(Value::scalars).collect();
+        }
+        match self {
+            Value::Optional(content) => content.iter().flat_map(|content| content.scalars()).collect(),
+            scalar => vec![scalar.clone()],
+        }
+    }
+
     /// Whether the value can be read as `actual`, which a semantics has computed.
     pub fn denotes(&self, actual: &Value) -> bool {
         match actual {
@@ -171,6 +186,30 @@ mod tests {
         for wrong in ["{stop}", "{stop, ack {to: Node#1}}", "{stop, ack {log: [2], to: none}}", "[stop]", "{"]
         {
             assert!(!text(wrong).denotes(&messages()), "{wrong}");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_value_has_the_scalars_of_its_text() {
+        let node = Value::Text("Node#1".to_owned());
+        let fields = [Field::new("to", node.clone().some()), Field::new("log", Value::Sequence([Value::Int(2)].into()))];
+        let values = [
+            (Value::Set([Value::Variant("ack".to_owned(), fields.clone().into())].into()), &["Node#1", "2"][..]),
+            (Value::Sequence([Value::Record(fields.into())].into()), &["Node#1", "2"]),
+            (Value::Set([node.clone(), Value::Bool(true)].into()), &["Node#1", "true"]),
+            (Value::Set([].into()), &[]),
+            (node, &["Node#1"]),
+        ];
+        for (value, expected) in values {
+            for form in [Value::Text(value.to_string()), value] {
+                let scalars: Vec<String> = form.scalars().iter().map(Value::to_string).collect();
+                assert_eq!(scalars, expected, "{form:?}");
+            }
         }
     }
 }

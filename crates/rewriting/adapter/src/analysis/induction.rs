@@ -13,6 +13,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_driver::text::{Binding, join_records};
+use paramcheck_interface::Witness;
 use paramcheck_rewriting_clauses::induction::Counterexample;
 use paramcheck_rewriting_protocol::goal::SafetyGoal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
@@ -25,6 +26,7 @@ use paramcheck_text::source::Span;
 
 use self::reduction::{declared_name, irrelevant_names, simplified};
 use crate::model::{RewritingModel, instance};
+use crate::semantics::variables::place;
 
 /// The number of steps that are named for one reason.
 const MAX_NAMED: usize = 3;
@@ -76,7 +78,7 @@ pub(crate) enum Fact {
     /// The step leads to the values in [`Cell::after`].
     Changes,
     /// The values for which the property is violated after the step.
-    ViolatedFor(Vec<String>),
+    ViolatedFor(Vec<Witness>),
     Disabled(Disabled),
     /// The other steps begin in states that no component is in.
     NoSource,
@@ -109,6 +111,7 @@ fn bindings(instance: &Instance<'_>, entries: &[Entry], state: &State) -> Vec<Bi
     let binding = |&entry: &Entry| Binding {
         operator: "=",
         name: instance.entry_name(entry),
+        place: place(instance, entry),
         value: instance.entry_value(entry, state),
         is_changed: !is_initial(instance, entry, state),
     };

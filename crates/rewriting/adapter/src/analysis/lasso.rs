@@ -5,7 +5,7 @@
 //! stuck component, [`outlook`] searches the states beyond.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::Stuck;
+use paramcheck_interface::{Stuck, Witness};
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::property::Temporal;
 use paramcheck_rewriting_protocol::semantics::{Fault, Interpreter};
@@ -27,7 +27,7 @@ use crate::semantics::witnesses::{violated_bindings, with_bindings};
 #[derive(Default)]
 pub(crate) struct LassoFacts {
     /// The values of the property's names for which it is violated, if it has several.
-    pub(crate) bindings: Option<Vec<String>>,
+    pub(crate) bindings: Option<Vec<Witness>>,
     /// The former end of the run, if it has been continued.
     pub(crate) first_stuck: Option<FirstStuck>,
     /// An enabled step that the run can ignore only because it is declared `unfair`.

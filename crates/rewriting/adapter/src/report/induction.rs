@@ -46,7 +46,7 @@ impl Line {
             Fact::Guard(span) => ("guard", source(*span)),
             Fact::Fault(fault) => ("fault", format!("at {}, {}", source(fault.span), fault.problem)),
             Fact::Changes => ("changes", rows.iter().flat_map(Row::changes).join(", ")),
-            Fact::ViolatedFor(witnesses) => ("violated for", witnesses.join(", ")),
+            Fact::ViolatedFor(witnesses) => ("violated for", witnesses.iter().join(", ")),
             Fact::Disabled(Disabled { steps, more, conjunct }) => {
                 let mut names = steps.clone();
                 names.extend((*more > 0).then(|| format!("{more} more")));

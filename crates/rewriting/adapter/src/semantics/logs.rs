@@ -43,9 +43,9 @@ impl LogIndex {
             for Field { value, .. } in
                 log.entries.iter().flat_map(|entry| entry.arguments.iter().chain(&entry.state))
             {
-                let text = value.to_string();
-                let words = text.split([' ', ',', '{', '}', '[', ']']);
-                values.extend(words.filter_map(|word| instance.sort_value_named(sort, word)));
+                for scalar in value.scalars() {
+                    values.extend(instance.sort_value_named(sort, &scalar.to_string()));
+                }
             }
             mentioned.push(values.into_iter().sorted().dedup().collect());
         }

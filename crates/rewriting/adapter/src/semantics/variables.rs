@@ -90,13 +90,7 @@ impl Reference<'_> {
             let ty = &instance.protocol.architecture.types[instance.type_of(owner)];
             path.extend([Selector::Name(ty.name.clone()), Selector::Index(Value::Text(self.name(owner)))]);
         }
-
-        // Each field of an array of records is lowered to an array, such as `log.term`.
-        let mut names =
-            instance.protocol.written_name(slot.variable).split('.').map(|it| Selector::Name(it.to_owned()));
-        path.extend(names.next());
-        path.extend(instance.entry_indices(entry).into_iter().map(Selector::Index));
-        path.extend(names);
+        path.extend(place(instance, entry));
         path
     }
 
@@ -115,6 +109,18 @@ impl Reference<'_> {
                 .collect(),
         )
     }
+}
+
+/// Returns the variable of an entry, its indices and its fields.
+pub(crate) fn place(instance: &Instance<'_>, entry: Entry) -> Vec<Selector> {
+    // Each field of an array of records is lowered to an array, such as `log.term`.
+    let lowered = instance.protocol.written_name(instance.slots[entry.first].variable);
+    let mut names = lowered.split('.').map(|name| Selector::Name(name.to_owned()));
+
+    let mut place = Vec::from_iter(names.next());
+    place.extend(instance.entry_indices(entry).into_iter().map(Selector::Index));
+    place.extend(names);
+    place
 }
 
 /// Returns the lengths of the sequences in which some step moves elements to other positions, as `tail` does.

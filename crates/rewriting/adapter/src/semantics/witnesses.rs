@@ -3,7 +3,7 @@
 //! A property about each component has that component as its witness. Any other one has the values of its quantified
 //! names, as an invariant does.
 
-use paramcheck_interface::Truth;
+use paramcheck_interface::{Truth, Value, Witness};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::model::Response;
 use paramcheck_rewriting_protocol::property::Temporal;
@@ -27,7 +27,7 @@ pub(crate) fn violated_bindings(
     response: &Response,
     assumption: &Fairness,
     refutation: &Refutation,
-) -> Option<Vec<String>> {
+) -> Option<Vec<Witness>> {
     let instance = interpreter.instance;
     let choices = instance.choices_of(response).ok()?;
     for (obligation, values) in instance.responses(response).ok()?.iter().zip(choices) {
@@ -41,7 +41,7 @@ pub(crate) fn violated_bindings(
 }
 
 /// Returns the positions of the obligations of `temporal` whose quantified names have the `given` values.
-pub(super) fn obligations_with(instance: &Instance<'_>, temporal: &Temporal, given: &[String]) -> Vec<usize> {
+pub(super) fn obligations_with(instance: &Instance<'_>, temporal: &Temporal, given: &[Witness]) -> Vec<usize> {
     let Some(response) = with_bindings(instance, temporal) else { return Vec::new() };
     let mut positions = Vec::new();
     for (position, values) in instance.choices_of(response).into_iter().flatten().enumerate() {
@@ -53,13 +53,14 @@ pub(super) fn obligations_with(instance: &Instance<'_>, temporal: &Temporal, giv
 }
 
 /// Whether the `given` witnesses of a trace describe the `actual` ones. They may omit the name of a variant.
-pub(super) fn describe(given: &[String], actual: &[String]) -> bool {
-    let without_variant = |witness: &str| {
-        let (name, value) = witness.split_once(" = ")?;
-        Some(format!("{name} = {}", &value[value.find('{')?..]))
-    };
-    let matches = |(given, actual): (&String, &String)| {
-        given == actual || without_variant(actual).as_ref() == Some(given)
-    };
-    given.len() == actual.len() && given.iter().zip(actual).all(matches)
+pub(super) fn describe(given: &[Witness], actual: &[Witness]) -> bool {
+    given.len() == actual.len() && given.iter().zip(actual).all(|(given, actual)| describes(given, actual))
+}
+
+fn describes(given: &Witness, actual: &Witness) -> bool {
+    let mut without_variant = actual.clone();
+    if let Value::Variant(_, fields) = actual.value.unwrapped() {
+        without_variant.value = Value::Record(fields.clone());
+    }
+    given == actual || *given == without_variant
 }

@@ -5,7 +5,7 @@
 //! model, that is an internal error.
 
 use paramcheck_base::limits::Budget;
-use paramcheck_interface::{CheckResult, Decided, End, Property, Trace};
+use paramcheck_interface::{CheckResult, Decided, End, Property, Trace, Witness};
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::property::{Temporal, Violation};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
@@ -36,15 +36,15 @@ pub(crate) fn of_lasso(
     temporal: &Temporal,
     instance: &Instance<'_>,
     Refutation { lasso, component, .. }: Refutation,
-    bindings: Option<Vec<String>>,
+    bindings: Option<Vec<Witness>>,
     budget: &Budget,
 ) -> Decided {
     let mut reference = Reference::new(model, Interpreter::new(instance, &budget.for_evidence()));
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
     // The trace of a local deadlock lists all stuck components instead.
     let witness = if matches!(temporal, Temporal::LocalDeadlock(_)) { None } else { component };
-    let witnesses =
-        bindings.unwrap_or_else(|| Vec::from_iter(witness.map(|component| reference.name(component))));
+    let witness = witness.map(|component| Witness::agent(reference.name(component)));
+    let witnesses = bindings.unwrap_or_else(|| Vec::from_iter(witness));
     let mut scope = reference.scope(property, &lasso.run.initial);
     let details = reference.confirm(property, &lasso.run)?;
     let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };

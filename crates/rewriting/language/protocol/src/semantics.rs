@@ -39,6 +39,7 @@ use paramcheck_base::index::IndexVec;
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::source::Span;
+use paramcheck_text::value::Witness;
 pub use value_sets::ValueSets;
 
 use crate::instance::{Instance, InteractionId, Participant, SlotId, State, reference};
@@ -719,10 +720,10 @@ impl<'a> Interpreter<'a> {
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<String>, Stop> {
+    pub fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<Witness>, Stop> {
         let mut witnesses = Vec::new();
         let found = faulty(Evaluator::new(self, state, &[]).witnesses(error, true, &mut witnesses))?;
-        Ok(found.map_or(Vec::new(), |()| witnesses.into_iter().unique().collect()))
+        Ok(found.map_or(Vec::new(), |()| witnesses.into_iter().unique_by(Witness::to_string).collect()))
     }
 }
 

@@ -62,7 +62,7 @@ fn the_middle_of_a_long_trace_is_omitted() {
 fn idle_agents_are_counted_unless_they_are_witnesses() {
     let mut trace = walk(&*Family::case("table1/star.rws").of_size(8).model, 0);
     assert!(chart(&trace).contains(">8 idle agents not shown<"));
-    trace.witnesses.push("Master#1".to_owned());
+    trace.witnesses.push(paramcheck_interface::Witness::agent("Master#1"));
     let text = chart(&trace);
     assert!(text.contains(">7 idle agents not shown<") && text.matches("class=\"marked\"").count() == 1);
 }

@@ -433,7 +433,8 @@ fn a_witness_is_a_whole_record() {
         action send() { net += {stamp: {at: 1, up: true}, id: 0}; } invariant early = forall m, k in net: m.stamp.at < 1;";
     let note = "{stamp: {at: 1, up: true}, id: 0}";
     let result = decide(&mut *bounded(text, 1), "early");
-    assert_eq!(result.trace().unwrap().witnesses, [format!("m = {note}"), format!("k = {note}")]);
+    let witnesses: Vec<String> = result.trace().unwrap().witnesses.iter().map(ToString::to_string).collect();
+    assert_eq!(witnesses, [format!("m = {note}"), format!("k = {note}")]);
 }
 
 #[test]

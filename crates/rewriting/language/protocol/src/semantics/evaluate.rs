@@ -11,6 +11,7 @@ use paramcheck_rewriting_rules::error::structure::Relation::Left;
 use paramcheck_rewriting_rules::live::Places;
 use paramcheck_rewriting_unfolding::marking::evaluate;
 use paramcheck_rewriting_unfolding::net::ComponentId;
+use paramcheck_text::value::Witness;
 use smallvec::SmallVec;
 
 use super::{Fault, Halt, Interpreter, UNSET};
@@ -509,10 +510,10 @@ impl<'a> Evaluator<'a> {
         &mut self,
         condition: &Expr,
         truth: bool,
-        found: &mut Vec<String>,
+        found: &mut Vec<Witness>,
     ) -> Result<(), Halt> {
         let instance = self.interpreter.instance;
-        let name = |component: ComponentId| instance.net.components()[component].name.clone();
+        let name = |component: ComponentId| Witness::agent(&instance.net.components()[component].name);
 
         match &condition.kind {
             ExprKind::Not(inner) => self.witnesses(inner, !truth, found)?,
@@ -561,7 +562,7 @@ impl<'a> Evaluator<'a> {
                     for value in values {
                         self.bind(local, value);
                         if self.holds(body)? {
-                            found.push(instance.value_name(&local.ty, value));
+                            found.push(Witness::agent(instance.value_name(&local.ty, value)));
                         }
                     }
                 }

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_rules::quantified_interaction::Quantifier;
+use paramcheck_text::value::Witness;
 
 use super::{Origin, Step, UNIT};
 use crate::instance::{Instance, Participant, SlotId, State, component};
@@ -13,17 +14,17 @@ use crate::print::subscript;
 const MAX_NUMBER: f64 = (1 << 20) as f64;
 
 impl Instance<'_> {
-    /// Formats the `values` of quantified `names` as the user has written these, as in `m = grant {to: Node#1}`.
-    pub fn bindings(&self, names: &[Local], values: &[i64]) -> Vec<String> {
-        let mut leaves = names.iter().zip(values).map(|(name, value)| self.value_name(&name.ty, *value));
+    /// Returns the `values` of quantified `names` as the user has written these, as in `m = grant {to: Node#1}`.
+    pub fn bindings(&self, names: &[Local], values: &[i64]) -> Vec<Witness> {
+        let mut leaves = names.iter().zip(values).map(|(name, value)| self.data(&name.ty, *value));
         let mut bindings = Vec::new();
         while leaves.len() > 0 {
             let first = &names[names.len() - leaves.len()];
             match &first.whole {
                 Some(whole) if whole.flat.ty.leaves().len() <= leaves.len() => {
-                    bindings.push(format!("{} = {}", whole.name, whole.flat.text(&mut leaves)));
+                    bindings.push(Witness::named(&whole.name, whole.flat.value(&mut leaves)));
                 }
-                _ => bindings.extend(leaves.next().map(|value| format!("{} = {value}", first.name))),
+                _ => bindings.extend(leaves.next().map(|value| Witness::named(&first.name, value))),
             }
         }
         bindings
