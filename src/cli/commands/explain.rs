@@ -1,4 +1,4 @@
-//! `paramcheck explain`: explains a diagnostic code or a technical term.
+//! `paramcheck explain`: explains a diagnostic code, a technical term, or a phrase of a verdict.
 
 pub(super) mod glossary;
 
@@ -49,7 +49,7 @@ impl Run for Explain {
 }
 
 fn explain(word: &str) -> Option<String> {
-    let Some(code) = codes::find(word.trim()) else { return glossary::define(word) };
+    let Some(code) = codes::find(word.trim()) else { return glossary::define_phrase(word) };
     Some(format!(
         "{} ({}): {}\n\n{}\n",
         code.id,

@@ -1,10 +1,10 @@
-//! Looks up terms in `docs/reference/glossary.md`, which is embedded in the binary.
+//! Looks up terms, and the phrases of verdicts, in `docs/reference/glossary.md`. That page is embedded in the binary.
 
 use itertools::Itertools;
 
 const GLOSSARY: &str = include_str!("../../../../docs/reference/glossary.md");
 
-/// A row of the glossary's table.
+/// A row of one of the glossary's tables.
 struct Entry {
     /// One or more names separated by commas, possibly followed by a symbol in parentheses.
     term: &'static str,
@@ -16,12 +16,25 @@ impl Entry {
     fn names(&self) -> impl Iterator<Item = &'static str> {
         self.term.split([',', '(', ')']).map(str::trim).filter(|name| !name.is_empty())
     }
+
+    /// Returns the definition, followed by the example if there is one.
+    fn text(&self) -> String {
+        let definition = wrap(&format!("{}: {}", self.term, without_links(self.meaning)));
+        let title = self.term.split(" (").next();
+        let mut sections = GLOSSARY.split("\n### ").skip(1).filter_map(|section| section.split_once('\n'));
+        match sections.find(|(heading, _)| Some(*heading) == title) {
+            Some((_, example)) => format!("{definition}\n{}", wrap(example)),
+            None => definition,
+        }
+    }
 }
 
 fn entries() -> impl Iterator<Item = Entry> {
-    let rows = GLOSSARY.lines().skip_while(|line| !line.starts_with("| term")).skip(2);
-    rows.map_while(|row| row.strip_prefix("| ")?.split(" | ").next_tuple())
+    GLOSSARY
+        .lines()
+        .filter_map(|row| row.strip_prefix("| ")?.split(" | ").next_tuple())
         .map(|(term, meaning)| Entry { term, meaning })
+        .filter(|entry| !matches!(entry.term, "term" | "---"))
 }
 
 /// Returns the names of all terms.
@@ -29,25 +42,69 @@ pub(super) fn names() -> impl Iterator<Item = &'static str> {
     entries().flat_map(|entry| entry.names().collect_vec())
 }
 
-/// Returns the definition of a term, followed by its example if it has one. A kind of invariant may carry a
-/// bound, as in `exactly:2`.
+/// Returns the definition of a term, followed by its example if it has one.
 pub(in crate::cli) fn define(word: &str) -> Option<String> {
+    find(word).map(|entry| entry.text())
+}
+
+/// Returns the definitions of all terms in a phrase of a verdict, such as `recurrent sets, trap invariant`.
+/// Returns `None` if some part of the phrase is unknown.
+pub(super) fn define_phrase(phrase: &str) -> Option<String> {
+    let mut found = Vec::new();
+    let phrase = phrase.trim().trim_matches(['(', ')']);
+    for part in phrase.split("; ").flat_map(|part| part.split(", ")) {
+        let part = part.strip_prefix("or ").unwrap_or(part);
+        if let Some(entry) = find_printed(part) {
+            found.push(entry);
+            continue;
+        }
+        for item in part.split(" and ").filter(|item| !stems(item).is_empty()) {
+            found.push(find_printed(item)?);
+        }
+    }
+
+    let text = found.iter().unique_by(|entry| entry.term).map(Entry::text).join("\n");
+    (!text.is_empty()).then_some(text)
+}
+
+/// Looks up a term by one of its names. A kind of invariant may carry a bound, as in `exactly:2`.
+fn find(word: &str) -> Option<Entry> {
     let word = word.trim().to_lowercase();
-    let word = word.split_once(':').map_or(word.as_str(), |(kind, _)| kind);
+    let word = match word.split_once(':') {
+        Some((kind, bound)) if !bound.contains(' ') => kind,
+        _ => word.as_str(),
+    };
     let word = word.strip_suffix("-one").unwrap_or(word);
     // Option values abbreviate some terms to their first word.
-    let spellings = ["", " set", " pair", " interaction"].map(|noun| format!("{word}{noun}"));
+    let spellings = ["", " set", " interaction"].map(|noun| format!("{word}{noun}"));
     let is_named = |entry: &Entry, spelling: &str| entry.names().any(|name| name.to_lowercase() == spelling);
-    let entry = (entries().find(|entry| entry.term.to_lowercase() == word)).or_else(|| {
-        spellings.iter().find_map(|spelling| entries().find(|entry| is_named(entry, spelling)))
-    })?;
-    let definition = wrap(&format!("{}: {}", entry.term, without_links(entry.meaning)));
-    let title = entry.term.split(" (").next();
-    let mut sections = GLOSSARY.split("\n### ").skip(1).filter_map(|section| section.split_once('\n'));
-    Some(match sections.find(|(heading, _)| Some(*heading) == title) {
-        Some((_, example)) => format!("{definition}\n{}", wrap(example)),
-        None => definition,
-    })
+    entries()
+        .find(|entry| entry.term.to_lowercase() == word)
+        .or_else(|| spellings.iter().find_map(|spelling| entries().find(|entry| is_named(entry, spelling))))
+}
+
+/// Looks up a term as a verdict prints it, such as `mutex invariant` or `decision diagram of 64 states`.
+fn find_printed(text: &str) -> Option<Entry> {
+    let kind = text.strip_suffix(" invariants").or_else(|| text.strip_suffix(" invariant"));
+    let words = stems(text);
+    let is_match = |name: &str| match name.strip_suffix(" …") {
+        Some(start) => words.starts_with(&stems(start)),
+        None => words == stems(name),
+    };
+    find(text).or_else(|| kind.and_then(find)).or_else(|| entries().find(|entry| entry.names().any(is_match)))
+}
+
+/// Returns the words of a phrase in a form that is the same for all verdicts: in lowercase, without the suffix of a
+/// plural, and with `n` for each number. Names in backquotes are omitted.
+fn stems(phrase: &str) -> Vec<String> {
+    let mut stems = Vec::new();
+    for word in phrase.split_whitespace().filter(|word| !word.starts_with('`')) {
+        let word = word.trim_matches(['(', ')']).to_lowercase();
+        let is_number = word.starts_with(|letter: char| letter.is_ascii_digit());
+        let stem = if is_number { "n" } else { word.trim_end_matches(['e', 's']) };
+        stems.push(stem.to_owned());
+    }
+    stems
 }
 
 /// Removes the targets of Markdown links, and the backslashes that escape bars in a table.
@@ -87,6 +144,39 @@ mod tests {
     fn every_example_belongs_to_a_term() {
         for heading in GLOSSARY.lines().filter_map(|line| line.strip_prefix("### ")) {
             assert!(define(heading).is_some_and(|text| text.contains("\n\n")), "{heading}");
+        }
+    }
+
+    #[test]
+    fn the_phrases_of_verdicts_are_defined() {
+        // `tests/suite/book.rs` tries the methods of all verdicts in the book and in the transcripts.
+        let phrases = [
+            ("(recurrent sets, trap invariant, 33 ms)", "a liveness proof by recurrent sets"),
+            ("exactly:2, at-most-one and linear:4 invariants", "linear: "),
+            ("counter equation and ranking, or clause invariant", "clause: "),
+            ("no further invariant needed; `a`, `b` and `c` by Z3", "by z3, z3: "),
+            ("clause invariant; `fault` by induction, by Z3", "induction, by induction: "),
+            ("3 instances, 1,024 states under partial symmetry reduction", "counted separately"),
+            ("1 state up to symmetry, rechecked", "permutation"),
+            ("exhaustive search", "one by one"),
+            ("decision diagram of 1.07e304 states, not rechecked", "symbolically"),
+            ("inductive invariant of 1 clause", "ic3, "),
+            ("composition of 3 components, 12 states", "minimizes"),
+            ("bisimulation of 1 class", "bisimilarity, "),
+            ("not recorded", "abruptly"),
+            ("by Spin, by NuSMV, by ESBMC, by CBMC, by Z3 (Spacer)", "back end, "),
+            ("for all sizes, without fairness", "fairness level, "),
+            ("for all instances with 3 Phil and 3 Fork, in runs with nat up to 3", "bound, "),
+            ("in this system, scheduled round-robin, under the declared fairness", "schedule, "),
+            ("for any number of User, assuming that no `int` overflows 64 bits", "no-overflow, "),
+            ("except for instances without an initial state", "a caveat"),
+        ];
+        for (phrase, expected) in phrases {
+            let text = define_phrase(phrase).unwrap_or_default().to_lowercase().replace('\n', " ");
+            assert!(text.contains(expected), "{phrase}: {text}");
+        }
+        for phrase in ["", "`late`", "trap and tarp invariants", "by the way"] {
+            assert_eq!(define_phrase(phrase), None, "{phrase}");
         }
     }
 
