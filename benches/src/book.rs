@@ -2,12 +2,7 @@
 
 use crate::read;
 
-const PAGES: [&str; 4] = [
-    "docs/internals/equivalences.md",
-    "docs/internals/papers.md",
-    "docs/internals/performance.md",
-    "docs/internals/strategy.md",
-];
+const PAGES: [&str; 2] = ["docs/internals/performance.md", "docs/internals/strategy.md"];
 const MARKER: &str = "<!-- cargo measure ";
 
 /// Returns the names of the tables that the book shows.

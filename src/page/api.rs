@@ -18,7 +18,7 @@ pub const TIME_LIMIT: Duration = Duration::from_secs(20);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[cfg_attr(not(target_family = "wasm"), derive(clap::ValueEnum))]
 #[serde(rename_all = "lowercase")]
-#[allow(missing_docs, reason = "docs/guides/web.md describes the calls")]
+#[allow(missing_docs, reason = "docs/reference/json.md describes the calls")]
 pub enum Call {
     Gallery,
     Model,
@@ -74,7 +74,7 @@ pub fn respond(
 /// It is not JSON of the right shape.
 pub fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
     let invalid = |error| {
-        Failure::invalid(format!("invalid request: {error}"), "docs/guides/web.md describes the calls")
+        Failure::invalid(format!("invalid request: {error}"), "docs/reference/json.md describes the calls")
     };
     serde_json::from_str(request).map_err(invalid)
 }

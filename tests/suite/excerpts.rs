@@ -100,7 +100,7 @@ fn the_page_about_unknown_names_its_models() {
 
 #[test]
 fn the_usual_queries_about_structure_are_those_of_the_examples() {
-    pretty_assertions::assert_eq!(models_shown("docs/reference/properties.md"), models("structure"));
+    pretty_assertions::assert_eq!(models_shown("docs/reference/positions.md"), models("structure"));
 }
 
 #[test]

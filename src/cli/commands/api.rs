@@ -36,7 +36,7 @@ pub(super) const ATTACHED: &str = "PARAMCHECK_ATTACHED";
 const DEFAULT_MEBIBYTES: u64 = 1024;
 
 #[derive(Args)]
-#[command(after_help = "The request is one line of JSON on standard input; see docs/guides/web.md.")]
+#[command(after_help = "The request is one line of JSON on standard input; see docs/reference/json.md.")]
 struct Arguments {
     /// The name of the call
     #[arg(value_name = "CALL", value_enum)]

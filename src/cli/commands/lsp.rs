@@ -31,7 +31,7 @@ fn memory_left() -> Option<u64> {
 
 #[derive(Args)]
 #[command(
-    after_help = "The default time limit is 5 s for each property. Properties that are checked together share up to six times that.\nSee docs/guides/web.md."
+    after_help = "The default time limit is 5 s for each property. Properties that are checked together share up to six times that.\nSee docs/guides/editors.md."
 )]
 struct Server {
     #[command(flatten)]

@@ -5,7 +5,7 @@
 //! its minimized parts.
 //!
 //! Every partition, product, formula, trace and simulation is checked by the crate `reference` before it is used. Runs
-//! go to the caller, which replays them. `docs/internals/equivalences.md` describes the methods.
+//! go to the caller, which replays them. `docs/internals/fixed-sizes.md` describes the methods.
 
 pub mod compare;
 pub mod compositional;

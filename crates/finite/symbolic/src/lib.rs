@@ -3,7 +3,7 @@
 //! The input is a [`Program`](paramcheck_program::program::Program), which becomes one Boolean [`Circuit`]. Two engines
 //! read it: [`bdd`] computes all reachable states by saturation, and [`ic3`] looks for an inductive invariant. [`random`]
 //! runs the program itself. The output is a [`Run`] for the caller to replay, or an invariant for [`check`], which shares
-//! no code with the searches. `docs/internals/symbolic.md` describes the methods.
+//! no code with the searches. `docs/internals/fixed-sizes.md` describes the methods.
 
 pub mod bdd;
 pub mod check;

@@ -177,6 +177,6 @@ fn not_found() -> Response {
     rejection(
         StatusCode::NOT_FOUND,
         "there is nothing at this address",
-        "docs/guides/web.md lists the API calls",
+        "docs/reference/json.md lists the API calls",
     )
 }

@@ -1,7 +1,7 @@
 //! Encodes processes as triples, following Tables 5 and 6, Definition 3.4 and Algorithm 1 of Di Stefano et al., with
 //! corrections.
 //!
-//! `docs/reference/backends.md` describes the encoding, and explains why the result is
+//! `docs/internals/fixed-sizes.md` describes the encoding, and explains why the result is
 //! strongly bisimilar to the process. The module `position` enumerates the *positions* (control points) of
 //! each operand, identified by term, scope and continuation. Triples are built from the innermost scope
 //! outward, and combined by synchronization algebras within agents (`joint`) and between them (`agents`).
