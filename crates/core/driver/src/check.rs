@@ -1,5 +1,8 @@
 //! Checks the properties of a model. Every verdict goes through this module.
 //!
+//! Take two groups of properties and `--time-limit 10`. The first group gets 5 seconds, and needs more. The second is decided in 1 second,
+//! and its results are reported at once. The first group is then tried again, with the time that is left.
+//!
 //! Properties are decided group by group, and results are sent to a callback. Under a time limit, each group
 //! gets an equal share of the remaining time. A group that times out is retried with the time that the other
 //! groups did not use. Within a group, a hard property can hold up the joint search, so a part of the group's time

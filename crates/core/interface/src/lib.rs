@@ -1,5 +1,9 @@
 //! The interface between the modeling languages and the rest of the program.
 //!
+//! Take `paramcheck examples/ring.rs`. The extension selects the language of rewriting systems, which loads the file as a model with
+//! the properties `deadlock` and `two_tokens`. The model's checker returns a result for each, and the command line prints them. For a CCS
+//! file, only the language differs: the command line makes the same calls.
+//!
 //! A [`Language`] loads source text into a [`Model`]. A [`Checker`] decides each [`Property`] of the model
 //! and returns a [`CheckResult`]. A violation comes with a [`Trace`], which can be replayed on the model's
 //! reference [`Semantics`]. A parameterized model is also a [`Family`] of instances. The command line, the

@@ -1,6 +1,10 @@
 //! From a property of a rewriting system to a checked proof, a replayed counterexample, or the reasons why there is
 //! neither. The crate `adapter` reports these results.
 //!
+//! Take `paramcheck examples/ring.rs -p two_tokens`. The method `search` explores the smallest rings, and finds no counterexample. The
+//! method `sets` finds a mutex invariant, and the certificate checker accepts it. That settles the property, so no other method gets a
+//! further turn. Had all of them failed, the next round would have given each more work.
+//!
 //! For all sizes, [`schedule::solve`] lets the `methods` take turns on a [`Problem`](views::Problem), as the [`table`] says.
 //! A method asks the problem for a view, such as its instances, a system without variables or a theory, and never for the
 //! kind of model. It reads the [`Facts`](facts::Facts) so far, and reports further ones. `docs/internals/strategy.md`

@@ -1,5 +1,9 @@
 //! The default strategy for a concrete system: its engines take turns, with growing limits.
 //!
+//! Take an invariant of a system with 10⁹ states. Explicit search gives up after 200,000 states, and random runs find no violation.
+//! Decision diagrams come next. If they prove the invariant, no further turn is taken. Otherwise IC3 and a search by novelty follow,
+//! and then all engines get larger limits. In a system with many agents, explicit search gets proportionally fewer states.
+//!
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample. A larger one is also searched by novelty, which gets much deeper.
 //!
@@ -9,6 +13,12 @@
 //!
 //! If the open properties are known to hold unless there is a runtime error, only the search for that error remains. It gets
 //! [`FAULT_TURNS`], since a variable that grows would exhaust every engine.
+//!
+//! A symbolic engine needs a second search to exclude runtime errors. A long turn skips that search if the engine can decide none of the
+//! properties. If any engine proves that there is no runtime error, explicit search repeats its proofs with that premise.
+//!
+//! The counterexamples that a symbolic engine finds for the other properties wait for the first turn of explicit search. That turn is
+//! taken even if the initial states alone exceed its limit, since it may still find a counterexample.
 
 use std::ops::ControlFlow;
 use std::time::Duration;

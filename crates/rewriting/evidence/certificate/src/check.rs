@@ -1,5 +1,10 @@
 //! The certificate checker: verifies that a certificate proves an error unreachable in every instance.
 //!
+//! Take the certificate that a token ring never deadlocks. For the predicate `Chain`, it lists three kinds of chains in which no step is
+//! enabled. One of them has idle nodes at both ends, and comes with the claim that the chain has an empty trap. The checker applies each
+//! rule of `Chain` to each listed kind, and verifies that the result is listed again, with claims that follow. It then applies the rule of
+//! `Ring`, and verifies that each deadlock has an empty trap. A trap is never empty in a reachable marking, so no ring deadlocks.
+//!
 //! The checker is the trusted base, so it favors simplicity over speed: it uses no automata, minimization or search.
 //! It resolves the certificate against the model ([`resolve`]), and then verifies the claims in a single pass over the
 //! rules ([`closure`]). `docs/internals/certificates.md` explains why an accepted certificate is a proof.

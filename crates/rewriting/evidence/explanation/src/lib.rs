@@ -9,6 +9,11 @@
 //! An explanation therefore claims less than the certificate. Each general invariant is checked here, rule by rule,
 //! and holds in *every* instance. But the selected invariants are only known to exclude the error in the
 //! example. For all sizes, the error is excluded by the certificate. This crate decides no property and prints nothing.
+//!
+//! A local invariant has weights for the states of a few related components. These are the parameters of a link, the variables of
+//! a rule, a shared component and its partners, or the component types. The search follows the parameters through the rules, to
+//! list every step that can move them in any instance. With quantified interactions, a trap or mutex of one instance is also
+//! generalized to any few components. Before an invariant is printed, it is evaluated in reachable markings of the small instances.
 
 mod choose;
 mod grammar;

@@ -1,5 +1,8 @@
 //! Grounds an instance: turns its actions and interactions into guarded commands over its slots.
 //!
+//! Take `action set(p: Proc, v: 0..3) when !p.done { p.x := v; }` in an instance with two processes. It becomes two commands. That
+//! of the first process tests the slot of its `done`, and assigns the slot of its `x`. The value `v` remains a choice of the command.
+//!
 //! There is one command for each choice of component parameters. Everything else that a step can choose becomes a
 //! [`Choice`]: its other parameters, the transition of each participant, and the value of each `any`. Variable
 //! number `i` of an expression is slot `i`, and the choices of a command follow the slots.

@@ -1,5 +1,10 @@
 //! The direct engine: tree automata over rewriting trees, computed bottom-up.
 //!
+//! Take a token ring, and ask whether it can deadlock. With no invariants, the fixpoint finds a smallest ring with a dead marking, say
+//! two idle nodes. A SAT solver finds a trap that this marking leaves empty: the `busy` states. The engine learns how that trap looks at
+//! each node of the rewriting tree. The next fixpoint can then build it in rings of any size, and fails only where all nodes are busy.
+//! The trap of the `idle` states refutes that marking, and then no failure is left.
+//!
 //! The engine performs counterexample-guided inductive synthesis (CEGIS). [`Learner::settle`] computes a
 //! fixpoint, [`Learner::learn`] refutes the markings at which the fixpoint fails, and the refuting invariants
 //! are used in the next fixpoint.

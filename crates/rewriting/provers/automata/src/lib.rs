@@ -1,6 +1,10 @@
 //! Inductive invariants for all instances of a system: their kinds, the engine that finds them, and the proof
 //! strategy.
 //!
+//! Take a token ring, with the error `#busy >= 2`. Exactly one node starts in `busy`, and each step takes one node out of that state
+//! and puts another into it. So the `busy` states of all nodes are a *mutex*, in every ring, and no ring reaches the error. The code
+//! at the end of this comment finds that proof.
+//!
 //! The input is a system, an error condition and an [`InvariantChoice`](strategy::InvariantChoice). The output is a
 //! proof with its certificate, or a potential counterexample: a smallest error marking that no invariant excludes.
 //!

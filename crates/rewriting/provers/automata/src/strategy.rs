@@ -5,6 +5,19 @@
 //!
 //! A problem that is hard for one set of kinds is often easy for another, so all sets get a little effort before any gets
 //! much. Weighted kinds are the most expensive and the least often needed, so they come last.
+//!
+//! By default there are five *stages*: traps; mutexes; traps and mutexes; traps, siphons, mutexes and at-most-one sets; and
+//! all unweighted kinds up to bound 2. Effort is measured in joins, so it does not depend on the machine.
+//!
+//! | attempt | effort |
+//! | --- | --- |
+//! | each stage in turn | small |
+//! | the stages again | large |
+//! | the stages again | unlimited |
+//! | `linear:4` and `modulo:3` added | large |
+//!
+//! A stage is skipped if a stronger one has already left a potential counterexample. The instance of each potential
+//! counterexample is explored briefly at once.
 
 mod run;
 

@@ -1,5 +1,13 @@
 //! The clause engine: infers inductive invariants that hold in all instances of a protocol.
 //!
+//! Take a lock with a flag `locked`, and the error that two processes are inside. The step `enter` leads there from a state in which one
+//! process is inside, another is idle, and `locked` is false. No sampled state is like that, even if the idle process is left out. So
+//! the engine conjectures this clause, and then shows that no step violates it:
+//!
+//! ```text
+//! forall x in Proc: x.state == inside => locked
+//! ```
+//!
 //! A *clause* is a universally quantified disjunction of literals. The engine searches backward from the error states,
 //! generalizes each set of states that it meets as far as samples from small instances allow, and withdraws a
 //! candidate lemma when a real step refutes it. This is backward reachability with approximations (Conchon, Goel,

@@ -2,6 +2,9 @@
 //!
 //! A few features divide the components into *classes*, one for each combination of outcomes. Each sample says how many
 //! of its components are counted, and propagation infers which classes these are. `F` then describes those classes.
+//!
+//! A feature is a test of the counted component, such as its state or `j.page == x`, or a test of the phase of the protocol. The
+//! first smallest set of up to three features that has no conflict is used.
 
 mod features;
 

@@ -1,4 +1,18 @@
 //! Proposes the sets of an argument. Any set is sound, so these are only heuristics.
+//!
+//! The sets of components come in this order:
+//!
+//! 1. the hints;
+//! 2. the tests of one variable for one value;
+//! 3. the components before or after the target of a reference, in an order from history;
+//! 4. the guards, their conjuncts, and the conditions of the branches of each block;
+//! 5. pairs of a test of a subject and a test of a shared variable;
+//! 6. comparisons of ordered values;
+//! 7. the tests of the target of a reference;
+//! 8. equations between two variables of one type, unless `--skip ranking/equations` is given.
+//!
+//! An action with `each` may fire forever for old messages. If none of its usual sets is plausible, they are restricted by `k == a`,
+//! where `k` is a number among the parameters and `a` is a stored one. If that fails too, `k >= a` and then `k > a` are tried.
 
 pub(crate) mod deadlines;
 mod links;

@@ -2,6 +2,14 @@
 //!
 //! The steps that remain should *drain* the system: they finish the work in progress, and begin none. So a kind of steps is
 //! dropped whenever the samples still reach the goal without it.
+//!
+//! The choice goes through the actions in their order, and is made again whenever a refuted obligation adds a sample. The first
+//! argument is that all kept actions stop, inside and outside of waits. This attempt has no restarts and no orders from history.
+//!
+//! For `local_deadlock`, a busy component moves if the system drains, but an idle one moves if work backs up to it. So if a whole
+//! monitor fails, it is divided into these two cases (`ranking/cases`). They come first if the kept steps have a cycle in the samples,
+//! but those of neither case do. A case also gets the linear equations that hold on every sampled edge of a link, such as the
+//! conservation of credits, as conjectured invariants (`ranking/conservation`).
 
 use paramcheck_base::graph::components;
 use paramcheck_base::limits::{Budget, Stop};

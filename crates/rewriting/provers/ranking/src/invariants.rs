@@ -2,6 +2,10 @@
 //! the architecture hold. They hold in the samples, and the clause engine proves those that it uses.
 //!
 //! Testing templates on sampled states follows Daikon (Ernst, Cockrell, Griswold and Notkin, ICSE 1999).
+//!
+//! A conjunct of the premise is conjectured to hold throughout a wait, though not necessarily in the state that ends it. The facts
+//! about the architecture are conjectured only for an argument with an order. In such an argument, an obligation does not assume the
+//! wait if the samples outside of waits satisfy it too.
 
 use itertools::Itertools;
 use paramcheck_base::limits::{Budget, Stop};

@@ -5,6 +5,9 @@
 //! point the same way: a parent has joined the tree before its child.
 //!
 //! Such an order is a history variable (Abadi and Lamport, *The existence of refinement mappings*, TCS 1991).
+//!
+//! The relations are `a.r == b`, `a.r.s == b`, `a.r == b.s`, and Boolean arrays and sets. The orders that explain the most edges get
+//! an attempt each, with that fact as a conjectured invariant.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeSet;

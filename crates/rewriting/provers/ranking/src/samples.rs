@@ -1,4 +1,7 @@
 //! Reachable states and steps of small instances of a protocol. Rankings, the equations of counters and lemmas for Z3 are fitted to them.
+//!
+//! One instance has at least two components of each type that can have several, since many false rankings fit a single component.
+//! The walks begin in random initial states, and in those in which the components agree.
 
 use std::ops::Range;
 

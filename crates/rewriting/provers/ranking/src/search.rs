@@ -5,6 +5,11 @@
 //!
 //! The argument is a proof by helpful actions (Manna and Pnueli, *Temporal verification of reactive systems: response*,
 //! 2010) with relational rankings (McMillan, CAV 2024).
+//!
+//! If the hints alone complete an argument on the samples, that one is tried first. If no set is monotone, the search tries the size
+//! of each hinted set, and then the orders. If there is still no argument, the property becomes its own lemma, for the neighbors of the
+//! subject. After an undecided obligation, an argument in which all steps stop gets every fair action as a helpful one, even an action
+//! that no sample enables.
 
 pub mod examples;
 mod ranks;

@@ -1,5 +1,8 @@
 //! Finds the properties that are inductive together: it drops those with an open obligation until none is left, as in
 //! Houdini (Flanagan and Leino, FME 2001).
+//!
+//! Each attempt gives a query more premises, axioms and work. A query is sent once it is built, unless reading it would take more
+//! than an eighth of the remaining allowance.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,10 @@
 //! The method of Bozga and Iosif, section 4: parameterized verification as satisfiability in WSκS, the
 //! weak monadic second-order logic of κ successors.
 //!
+//! Take a token ring, with the error `#busy >= 2`. The formula says: "there is a rewriting tree, with a marking that has two busy nodes,
+//! and in which every mutex has exactly one marked place." The `busy` states are a mutex of every ring, so the formula is unsatisfiable.
+//! That proves the ring safe for all sizes. The code at the end of this comment builds this formula.
+//!
 //! The input is a system, an error and kinds of invariants. The output is a formula, which is printed ([`emit`]) or
 //! decided by MONA ([`engine`], [`mona`]). [`formula`] represents formulas, [`mod@print`] prints them, and
 //! [`simplify`] simplifies them with e-graphs. [`normalize`] turns rewriting trees into words or binary trees, and

@@ -1,4 +1,10 @@
 //! Evaluates expressions and blocks in one state.
+//!
+//! Take the guard `owner != none & owner.tries < 3`. If `owner` is `none`, the first operand is false, so the second is not evaluated,
+//! and the guard is false. With the operands exchanged, the read of `owner.tries` would end the evaluation with a runtime error.
+//!
+//! Executing a block does not change the state. It collects the writes, which the caller applies. Every expression of the block reads the
+//! state before the step, because lowering has already replaced the reads of earlier assignments.
 
 use std::ops::RangeInclusive;
 

@@ -7,6 +7,11 @@
 //!
 //! Refining by a trap that a solver finds for one marking follows Esparza, Ledesma-Garza, Majumdar, Meyer and Niksic
 //! (CAV 2014).
+//!
+//! A minimal set may exploit the shape of a small instance, and in trees such sets can combine into exponentially many
+//! configurations. If a long attempt is inconclusive, the engine therefore restarts once, and prefers *uniform* sets. A uniform
+//! set contains the same states for all components of one type or, failing that, for all components that one instance atom
+//! creates. The engine still falls back on arbitrary sets, so it can prove the same properties.
 
 pub(super) mod catalog;
 mod quantified_interaction;

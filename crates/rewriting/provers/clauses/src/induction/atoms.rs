@@ -5,6 +5,25 @@
 //! that *some* quorum satisfies the guard. That quorum may also be gone later, or may still be forming. So invariants are
 //! often about a *variant* of the guard's condition: without one of its parts, or with the components that can still
 //! satisfy it. The variants are the same whether the model counts a quorum or has a type of quorums.
+//!
+//! A needless atom invites candidates that are hard to prove, so the atoms are offered in rounds:
+//!
+//! | round | source | example |
+//! | --: | --- | --- |
+//! | 1 | a count, or a quorum in a guard or an invariant | `exists q in Quorum: forall d in q.disks: r in d.stored` |
+//! | 1 | a variant of that | the same with the disks that have not fenced `r` |
+//! | 1 | a part of an invariant that no step changes, such as a premise | `forall j in Node: !j.input` |
+//! | 1 | an order or an array, applied to a reference | `x.rank in y.mail` |
+//! | 1 | a variable or a channel that has an identifier | `exists i < #y.inbox: y.inbox[i] == x.id` |
+//! | 2 | the projection of an array, a variable or such an atom | `exists t in Truck: p in t.cargo` |
+//! | 2 | some component with a certain value, which may be `none` | `exists r in Router: r.second == none` |
+//! | 2 | the ends of a comparison | `exists w in Worker: x.age < w.age` |
+//! | 3 | the other quantified parts of guards and invariants, and projections on a single index | `exists v in Value: proposal[r, v]` |
+//!
+//! A fourth round has the first atoms again, with larger candidates. The candidates that survive a round are kept. If a round has
+//! run out of work, all rounds are repeated with twice as much.
+//!
+//! A quorum gives its atom even if the step stores it, or counts a vote that it is about to store.
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::element;

@@ -2,6 +2,9 @@
 //! position, by an ordered type, by a range, or by an array with axioms.
 //!
 //! Candidates may say that a component is the greatest in such an order, and refutations may assume that there is one.
+//!
+//! A comparison may also apply to the *identifiers* of components, which are variables that no step assigns. Its candidates then
+//! describe the whole path that an identifier has traveled.
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::element;

@@ -1,6 +1,9 @@
 //! Works on the obligations of the claims: tests them in instances, guesses clauses, and calls the instantiation engine.
 //!
 //! A claim that fails is dropped, as in Houdini (Flanagan and Leino, FME 2001).
+//!
+//! The property that has had the least work comes first, so a hard one starves no other. `fault` gets as much work as all others
+//! together, since every proof needs it.
 
 mod chains;
 mod rounds;

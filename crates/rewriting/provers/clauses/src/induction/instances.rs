@@ -1,5 +1,9 @@
 //! Chooses the instances to sample. They are unbalanced: a candidate needs a few components of each type that it names, and
 //! a fault threshold needs many of the counted type, but no instance can afford all of that.
+//!
+//! In each instance, one type outnumbers the others, such as the nodes or the ballots. With counts, each ordered type also gets an
+//! instance with five values and three voters. An unbounded type that nothing uses gets one value. The instances are enlarged until
+//! the assumptions allow them, and each has all values of the parameters.
 
 use indexmap::IndexMap;
 use itertools::Itertools;

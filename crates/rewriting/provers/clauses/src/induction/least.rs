@@ -1,4 +1,15 @@
 //! Proposes instances of the least-element principle. Any instance is sound, so these are only heuristics.
+//!
+//! An instance has a set and an order, which is tried in both directions. Every refutation may use the first two rows of this
+//! table. The others are tried one at a time, to exclude an error by the other invariants alone.
+//!
+//! | set | order |
+//! | --- | --- |
+//! | all components of a type | position; any other comparison that no step changes |
+//! | the components that could take a step if no other blocked them | the position or the ordered value that the guard compares; if it has several criteria, "blocks" itself |
+//! | the same, or the components that violate the property | position; `above`; a variable, and then position |
+//! | the components in which a variable has one value, or a reference is not `none` | the same |
+//! | any of these, or a set after `by` | an order after `by`, or one from history |
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{element, position};

@@ -2,6 +2,13 @@
 //!
 //! The cost of the direct engine is exponential in the number of sets. So the SAT solver first finds the few premises that
 //! exclude the obligation in the small instances. If all of them together do not, the direct engine is not asked.
+//!
+//! The direct engine gets the abstraction without a pivot, then with one, and then with several. If all fail, it also gets the
+//! invariants that read no further variable.
+//!
+//! The rule is tried once the instantiation engine has failed to settle an obligation at once. It first gets the error of that
+//! property, given the other invariants. Later it gets the obligation itself, unless that belongs to a candidate lemma. Last, it may
+//! derive the lemma from the others.
 
 mod screening;
 

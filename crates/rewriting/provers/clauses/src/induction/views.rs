@@ -4,6 +4,10 @@
 //! of a reference with one value. The cube's literals must tell the state's view
 //! from the view of every sample, so they are a hitting set. Views of samples are computed only where a candidate
 //! fails, as in the implicit hitting set method (Moreno-Centeno and Karp, 2013), and are kept for later states.
+//!
+//! Literals about the order of two elements do not count toward the size of a cube. An index of a cell of a wide array is projected
+//! away if the samples allow it. A cube can test `i < #s` for each sequence. If the model adds or subtracts, it may also say that one
+//! number is the successor of another, but not the opposite.
 
 use std::ops::Range;
 

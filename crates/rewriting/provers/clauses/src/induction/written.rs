@@ -15,6 +15,29 @@
 //!
 //! This file chooses the next cell. `cell` has the state of one, and `attempts` works on it, with the help of `runs`,
 //! `instances` and `derivation`. `conclusion` gives up the open rows, and `table` describes the cells to the user.
+//!
+//! # Levels
+//!
+//! | level | attempts |
+//! | --- | --- |
+//! | brief | The instantiation engine runs with a small term depth. The SAT solver looks for a counterexample in the smallest instance. The property is derived from the other invariants by induction along links. |
+//! | short | Goal-directed instantiation runs briefly. The SAT solver gets further instances. |
+//! | moderate | Goal-directed instantiation runs. If its model has a shape that no instance has, such as a ring node with two successors, the direct engine proves that fact, and the run starts again. |
+//! | varied | The cell gets an induction along links, and then the derivation of its row does. The property is derived by a least element. The instantiation engine runs with unbounded term depth. |
+//! | derived | The whole row is derived from other rows, without any step. |
+//! | long | Goal-directed instantiation runs with more work, and then with the facts about the architecture. |
+//!
+//! # Passes
+//!
+//! The first pass works on the cells that the wanted invariants need, up to the level *varied*. The second pass works level by
+//! level. It follows once the search has had some work, or within the same turn if no counterexample was found.
+//!
+//! A set that is not inductive must stay cheap. So the second pass waits whenever its failed attempts have taken more work than the
+//! searches for clauses. Failures below the level *long* are free while no needed row has a counterexample. A ranking or a repair
+//! needs all its obligations, so once one has stayed undecided, the others get only brief attempts.
+//!
+//! After each turn, the remaining cells get the first two levels, so that the user sees a whole table. That takes an eighth of the
+//! work of the searches, besides a little for each invariant, and is not charged to them.
 
 mod attempts;
 mod cell;

@@ -5,6 +5,8 @@
 //! that is contradictory, the shallowest confinements in a minimal core are lifted. So the structures stay small,
 //! and one that no inference excludes is a finite model. This combines finite model finding (Reynolds, Tinelli,
 //! Goel and Krstić, CAV 2013) with the unfolding by cores of Suter, Köksal and Kuncak (SAS 2011).
+//!
+//! As a rule, further lemmas are assumed only once there is a model of the formulas so far.
 
 use std::ops::RangeInclusive;
 

@@ -1,6 +1,16 @@
 //! Turns a part of a bad cube that contains no sample into a clause, by making it as large as the samples allow.
 //!
 //! This is the approximation step of Conchon, Goel, Krstić, Mebsout and Zaïdi (FMCAD 2013).
+//!
+//! In a large model, one wrong candidate can lead to hundreds of others before a step refutes it. So the attempt `backward`
+//! becomes *cautious* after several wrong candidates, and `backward-long` is cautious from the start. That has these effects:
+//!
+//! - The walks after a wrong candidate begin at the sample that has refuted it.
+//! - A candidate that needs no links also tries to do without the order of the components.
+//! - Among literals of the same kind, those whose variables have most often been in wrong candidates are dropped first. So the
+//!   order of declarations matters little.
+//! - A candidate with many literals keeps those that it shares with the clause that needs it, except for references.
+//! - Values are added only to candidates with at most one element. In every other restart, they are added to none.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;

@@ -2,6 +2,20 @@
 //!
 //! The agenda is a list of [`Stage`]s. When a stage is due, it is planned as a list of [`Job`]s, each of which is one
 //! attempt of the [search](crate::search). All open invariants take part, wanted or not, since each may be a lemma.
+//!
+//! The attempts come in this order:
+//!
+//! 1. `backward` has the witness variables that the invariants define by their own `exists`. It adds one for each universal guard
+//!    that abstract samples keep ignoring, which says that some component fails this guard.
+//! 2. `backward-long` follows if that has run out of candidates, or if many were wrong. After the other attempts, it returns with
+//!    ever higher limits, as long as a limit has ended it.
+//! 3. `backward-narrow` allows a width of 2, and then of 3. Width 2 also gets a brief attempt before `backward-long`.
+//! 4. `backward-witness` adds one witness variable at a time. It says that some component to the left, to the right or anywhere
+//!    has one value. If the states of a type multiply out a Boolean variable, the values are the states in which that is true.
+//! 5. `backward-deadlock` works on deadlocks. These also get a brief attempt right after `backward`.
+//!
+//! `backward-long` restarts after many wrong candidates, or if it fails after at least one. Its starts share one limit on work, and
+//! the last uses what is left. Before each start, it opens larger instances and takes long walks, most of them from outliers.
 
 use std::collections::VecDeque;
 

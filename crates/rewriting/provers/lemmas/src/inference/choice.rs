@@ -2,6 +2,9 @@
 //!
 //! Take the claim `child+(a, d) & d.known => a.distance < d.distance`. Both `child(x, y) & y.known => x.known` and the same
 //! for `child+` exclude its counterexample. Only the second lets a solver prove the claim, so lemmas about paths come first.
+//!
+//! In a model with links, a law without sums is preferred too. Once no counterexample is left, the lemmas about paths are joined by
+//! the tests that are passed on along those paths, as in `next+(x, y) & !x.done => !y.done`.
 
 use std::collections::BTreeSet;
 

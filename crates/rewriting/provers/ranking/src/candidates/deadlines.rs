@@ -2,6 +2,9 @@
 //!
 //! The numbers from the rising one up to its limit are a finite set, which each increment shrinks. The limit need not be
 //! stored, so these sets are read from the steps as they are written, and not from their encoding.
+//!
+//! For example, `now - since >= TTL` gives the set `now <= k & k - since < TTL`. An action may also be helpful on one side of a
+//! deadline, if it tests that in its block. `--skip ranking/deadlines` switches these candidates off.
 
 use std::slice;
 

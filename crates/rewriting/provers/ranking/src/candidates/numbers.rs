@@ -1,4 +1,8 @@
 //! Proposes sets of natural numbers, and tests of them. A number that makes progress either falls, or rises to a limit.
+//!
+//! For a number or a length `a`, the candidates are the sets `k < a` and `a <= k & k <= b`, and the comparisons with small
+//! constants. The limit `b` is first a variable of a subject or one that no step assigns, and later any other number. The members of
+//! a stored set up to `b` are a candidate too. An action may be helpful while `a <= b`.
 
 use itertools::Itertools;
 use paramcheck_base::comparison::Comparison;

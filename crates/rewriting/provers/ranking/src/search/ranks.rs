@@ -1,6 +1,10 @@
 //! Finds ranks that settle although some steps raise them: the size of a set, and lists of ranks along an order.
 //!
 //! Ranks along an order combine two of the implicit rankings of Lotan and Shoham (TACAS 2025).
+//!
+//! The orders are the hinted sets of pairs and, for linked components, `left of` and `right of`. If a link leads in both directions,
+//! its closure is an order too, and so is the ring cut at a subject. Single ranks come first. A list is a greatest fixpoint, from which
+//! ranks are dropped while some remain.
 
 use std::rc::Rc;
 use std::slice;

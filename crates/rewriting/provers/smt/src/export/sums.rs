@@ -6,6 +6,10 @@
 //! It holds because only finitely many summands are not 0. It yields the change of a sum in a step, monotonicity, the bound
 //! on one summand, and the intersection of quorums. The choice of the sums, the factors and the named elements affects only
 //! what can be proved.
+//!
+//! An instance of the axiom combines up to three sums, with the signs in which the query bounds them, and a multiple of the size.
+//! Two sums over neighbors are combined only if these are the neighbors of one component. The witnesses of a violation that it names
+//! include the first edge of a path.
 
 use std::rc::Rc;
 

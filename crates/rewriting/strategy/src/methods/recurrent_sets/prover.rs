@@ -1,4 +1,8 @@
 //! Runs the direct engine on a liveness property of a system without variables, and checks its proofs.
+//!
+//! For a case of `local_deadlock`, a brief attempt with all steps comes first, and then one that drops transitions. The marking
+//! of each recurrent set that it cannot refute becomes a further sample for the choice of those transitions. If that attempt
+//! outlasts a turn, a thorough one with all steps goes first, with limited work, until it has failed once.
 
 use paramcheck_base::limits::{Budget, Phase};
 use paramcheck_interface::Bug;

@@ -1,6 +1,16 @@
 //! The order of attempts for a liveness property. Each recurrent set that remains is refuted by the cheapest means
 //! that works: an exclusion, a witness, a trap or siphon of its steps, another kind of witness, and last finer
 //! labels.
+//!
+//! The engine starts without a witness and without invariants. It tries these refinements in order:
+//!
+//! 1. Conjecture an exclusion from the reachable markings of small instances, and prove it with sets. If it is about the
+//!    variables of one rule, try it on all other rules too.
+//! 2. Follow a witness, and learn invariants that refute it, as for safety.
+//! 3. Add a trap or siphon of the recurring steps that the witness leaves empty.
+//! 4. Prefer a kind of witness that the instance cannot reach: one before or after a certain step, or one that disables a
+//!    certain action.
+//! 5. Use one label for each transition.
 
 use itertools::Itertools;
 use paramcheck_base::index::{Idx, IndexVec};

@@ -3,6 +3,10 @@
 //!
 //! Its models are probably infinite chains. Each attempt assumes one instance of the principle, since several distract the
 //! instantiation engine from the right one.
+//!
+//! Without a hint or an order from history, this applies only to errors. With one, failed attempts also suggest candidates. A
+//! candidate that follows from the others by a least element is then dropped, since it is rarely inductive. Once failed attempts
+//! have used up their share of the work, an error gets them only as a last resort.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Stop;

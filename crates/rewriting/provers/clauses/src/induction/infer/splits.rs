@@ -3,6 +3,9 @@
 //! Each case becomes a claim, and gets all the attempts of an error. The deadlock follows from both by the least-element
 //! principle. If a case fails, the deadlock is open again, as if a candidate had been dropped. The cases stay
 //! separate, because one often needs an induction along links, which cannot share a refutation with the principle.
+//!
+//! The sets are the values of variables, the tests of single components in guards, and their complements. Those that `by` names
+//! come first, and then the two that the samples rank best. The case of the empty set may be split once more.
 
 use paramcheck_base::limits::Stop;
 use paramcheck_rewriting_logic::formula::Formula;

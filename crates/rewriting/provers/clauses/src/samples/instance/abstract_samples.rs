@@ -1,4 +1,6 @@
 //! Random walks from an abstract sample, in which only some components of the instance are present.
+//!
+//! The component that satisfies an `exists` in the guard of an action must be among those that are present.
 
 use std::ops::ControlFlow;
 

@@ -3,6 +3,9 @@
 //! Walks from uniformly drawn samples only add to the regions that have many samples already. Instead, we split the
 //! samples by one variable after another, and keep a random part each time, whatever its size. This follows one branch
 //! of an isolation tree (Liu, Ting and Zhou, ICDM 2008).
+//!
+//! Usually, the first splits follow the literals of an unproved candidate, which leads to a state that almost refutes it. A walk
+//! from there takes an action that has produced far more samples than the others only if no other is enabled.
 
 use itertools::Itertools;
 use paramcheck_base::random::Random;

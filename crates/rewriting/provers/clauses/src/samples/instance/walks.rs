@@ -1,4 +1,7 @@
 //! Random walks, which add the states that they visit to the samples.
+//!
+//! The seed is fixed. Half of the walks begin at a *novel* sample, which has three values together that no earlier sample had.
+//! If a walk reaches an error in an instance that is too large to search for a shortest trace, steps are cut out of the walk.
 
 use paramcheck_base::limits::Stop;
 use paramcheck_base::random::Random;
