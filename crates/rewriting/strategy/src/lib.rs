@@ -1,9 +1,9 @@
 //! From a property of a rewriting system to a checked proof, a replayed counterexample, or the reasons why there is
 //! neither. The crate `adapter` reports these results.
 //!
-//! Take `paramcheck examples/ring.rs -p two_tokens`. The method `search` explores the smallest rings, and finds no counterexample. The
-//! method `sets` finds a mutex invariant, and the certificate checker accepts it. That settles the property, so no other method gets a
-//! further turn. Had all of them failed, the next round would have given each more work.
+//! Take `paramcheck examples/ring.rs -p two_tokens`. In its first turn, the method `sets` finds a mutex invariant, and the
+//! certificate checker accepts it. That settles the property. Had `sets` run out of work, it would have paused, and the other
+//! provers and the search for a counterexample would have had their turns. The next round gives each of them more work.
 //!
 //! For all sizes, [`schedule::solve`] lets the `methods` take turns on a [`Problem`](views::Problem), as the [`table`] says.
 //! A method asks the problem for a view, such as its instances, a system without variables or a theory, and never for the
