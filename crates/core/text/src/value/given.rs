@@ -188,28 +188,12 @@ mod tests {
             assert!(!text(wrong).denotes(&messages()), "{wrong}");
         }
     }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
 
     #[test]
     fn a_value_has_the_scalars_of_its_text() {
-        let node = Value::Text("Node#1".to_owned());
-        let fields = [Field::new("to", node.clone().some()), Field::new("log", Value::Sequence([Value::Int(2)].into()))];
-        let values = [
-            (Value::Set([Value::Variant("ack".to_owned(), fields.clone().into())].into()), &["Node#1", "2"][..]),
-            (Value::Sequence([Value::Record(fields.into())].into()), &["Node#1", "2"]),
-            (Value::Set([node.clone(), Value::Bool(true)].into()), &["Node#1", "true"]),
-            (Value::Set([].into()), &[]),
-            (node, &["Node#1"]),
-        ];
-        for (value, expected) in values {
-            for form in [Value::Text(value.to_string()), value] {
-                let scalars: Vec<String> = form.scalars().iter().map(Value::to_string).collect();
-                assert_eq!(scalars, expected, "{form:?}");
-            }
+        for form in [messages(), text(&messages().to_string())] {
+            let scalars: Vec<String> = form.scalars().iter().map(Value::to_string).collect();
+            assert_eq!(scalars, ["Node#1", "2", "stop"], "{form:?}");
         }
     }
 }

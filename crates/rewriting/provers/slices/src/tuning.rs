@@ -89,15 +89,14 @@ pub(crate) mod runs {
 pub(crate) mod novelty {
     /// The number of the views that bind the operands of two variables.
     pub(crate) const PAIRS: usize = 4;
-    /// The number of combinations of each view, and their numbers of features.
-    pub(crate) const COMBINATIONS: usize = 24;
-    pub(crate) const MIN_WIDTH: usize = 3;
-    pub(crate) const MAX_WIDTH: usize = 5;
+    /// The number of draws for the features of a view, and the maximum number of different ones that it keeps.
+    pub(crate) const DRAWS: usize = 96;
+    pub(crate) const MAX_FEATURES: usize = 28;
+    /// The maximum number of values of all its features. Further ones count as the last.
+    pub(crate) const MAX_VALUES: u8 = 127;
     /// The maximum number of terms for the operands of one variable, and of reads in one term.
     pub(crate) const MAX_TERMS: usize = 40;
     pub(crate) const MAX_READS: usize = 3;
-    /// The logarithm of the size of the hash table.
-    pub(crate) const TABLE_BITS: u32 = 22;
 }
 
 /// The costs of the parts of a lemma. The cheapest lemma is the one that is most likely to be true and useful.

@@ -2,22 +2,23 @@
 //!
 //! A search of one instance takes each slot with its value as a feature. Samples come from many instances, so here a feature
 //! belongs to a *view*. A view binds the operands of a variable at random, such as the fields of a message `m`, or the ends of a link. Its features
-//! are tests like `m.kind` and `m.serial < m.client.serial`. A state is novel if some combination of a few features of one view
-//! has new values.
+//! are tests like `m.kind` and `m.serial < m.client.serial`. Each view has its own [table](Combinations), the same as in that
+//! search. So a state is novel if up to three features of one view have a new combination of values.
 
 use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use paramcheck_base::index::IndexVec;
 use paramcheck_base::random::Random;
+use paramcheck_explicit::novelty::Combinations;
 use paramcheck_rewriting_protocol::model::Relation;
 
 use crate::model::evaluate::below;
 use crate::model::fields::{FieldId, Storage};
 use crate::model::types::{Kind, TypeRef, UNDEFINED, Value};
 use crate::model::{Model, State, StepId};
-use crate::tuning::novelty::{COMBINATIONS, MAX_READS, MAX_TERMS, MAX_WIDTH, MIN_WIDTH, PAIRS, TABLE_BITS};
+use crate::tuning::novelty::{DRAWS, MAX_FEATURES, MAX_READS, MAX_TERMS, MAX_VALUES, PAIRS};
 
 /// The maximum number of operands of a variable that a view binds or reads.
 const MAX_OPERANDS: usize = 16;
@@ -52,7 +53,7 @@ struct Feature {
 /// The position that always has the value 0.
 const ZERO: u8 = u8::MAX;
 
-/// The values of the terms or the features of a view, by their positions.
+/// A table with an entry for each byte, such as the position of a term.
 type Row<T> = [T; 1 << u8::BITS];
 
 struct View {
@@ -60,17 +61,55 @@ struct View {
     /// The reads that some feature needs, each with its position.
     reads: Vec<(usize, FieldId, Vec<usize>)>,
     features: Vec<Feature>,
-    /// The positions of the features of each combination.
-    combinations: Vec<[u8; MAX_WIDTH]>,
+    seen: Seen,
     /// Whether each step assigns a variable that it reads.
     is_affected: IndexVec<StepId, bool>,
+}
+
+/// The values that the features of one view have had.
+struct Seen {
+    combinations: Combinations,
+    /// The number in that table of each value of each feature, from 1. It is 0 until the value occurs.
+    numbers: Vec<Row<u8>>,
+    greatest_number: u8,
+    /// The numbers of the values in the last recorded state.
+    latest: Vec<usize>,
+    /// Those among them that the state before did not have.
+    changed: Vec<usize>,
+}
+
+impl Seen {
+    fn new(features: usize) -> Seen {
+        Seen {
+            combinations: Combinations::new(usize::from(MAX_VALUES) + 1, usize::MAX),
+            numbers: vec![[0; _]; features],
+            greatest_number: 0,
+            latest: vec![0; features],
+            changed: Vec::new(),
+        }
+    }
+
+    /// Records the `values` of the features, and returns whether they have a new combination.
+    fn record(&mut self, values: impl Iterator<Item = u8>) -> bool {
+        self.changed.clear();
+        for (value, numbers, latest) in izip!(values, &mut self.numbers, &mut self.latest) {
+            let number = &mut numbers[usize::from(value)];
+            if *number == 0 {
+                self.greatest_number = MAX_VALUES.min(self.greatest_number + 1);
+                *number = self.greatest_number;
+            }
+            if *latest != usize::from(*number) {
+                *latest = usize::from(*number);
+                self.changed.push(*latest);
+            }
+        }
+        !self.changed.is_empty() && self.combinations.record(&self.latest, &self.changed).is_some()
+    }
 }
 
 /// The combinations of features that the states so far have had.
 pub(super) struct Novelty {
     views: Vec<View>,
-    /// A bit for the hash of each combination with its values.
-    seen: Vec<u64>,
 }
 
 /// Lists the variables that a view may read.
@@ -113,7 +152,7 @@ impl Novelty {
             );
         }
         let views = scopes.into_iter().filter_map(|sources| View::new(model, sources, random)).collect();
-        Novelty { views, seen: vec![0; (1 << TABLE_BITS) / 64] }
+        Novelty { views }
     }
 
     /// Records the state after a step, and returns whether it is novel.
@@ -126,26 +165,15 @@ impl Novelty {
     ) -> bool {
         let mut is_novel = false;
         let mut values: Row<Value> = [0; _];
-        let mut features: Row<u8> = [0; _];
-        for (number, view) in self.views.iter().enumerate() {
+        for view in &mut self.views {
             if !view.is_affected[step] || view.evaluate(model, state, random, &mut values).is_none() {
                 continue;
             }
-            for (own, feature) in features.iter_mut().zip(&view.features) {
-                *own = feature.value(&values);
-            }
 
-            for (first, combination) in ((COMBINATIONS * number) as u64..).zip(&view.combinations) {
-                let key = combination
-                    .iter()
-                    .fold(first, |key, at| key << 8 | u64::from(features[usize::from(*at)]));
-                let bit = (key.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (64 - TABLE_BITS)) as usize;
-                if self.seen[bit / 64] >> (bit % 64) & 1 == 0 {
-                    self.seen[bit / 64] |= 1 << (bit % 64);
-                    is_novel = true;
-                }
-            }
-            model.effort.count((2 * view.reads.len() + view.features.len() / 2 + COMBINATIONS) / 3);
+            is_novel |= view.seen.record(view.features.iter().map(|feature| feature.value(&values)));
+            model
+                .effort
+                .count((2 * view.reads.len() + view.features.len() / 2 + 8 * view.seen.changed.len()) / 3);
         }
         is_novel
     }
@@ -167,14 +195,10 @@ impl View {
         let terms = terms(model, &sources);
         let offered = weighted_features(model, &terms);
         let mut features = IndexSet::new();
-        let mut combinations = Vec::new();
-        for width in (MIN_WIDTH..=MAX_WIDTH).cycle().take(COMBINATIONS) {
-            let mut combination = [ZERO; MAX_WIDTH];
-            for position in &mut combination[..width] {
-                *position = features.insert_full(*random.choose(&offered)?).0 as u8;
-            }
-            combinations.push(combination);
+        for _ in 0..DRAWS {
+            features.insert(*random.choose(&offered)?);
         }
+        features.truncate(MAX_FEATURES);
 
         let mut needed: BTreeSet<usize> =
             features.iter().flat_map(|feature| feature.positions).map(usize::from).collect();
@@ -192,7 +216,8 @@ impl View {
             sources.contains(&Source::Member(*field)) || reads.iter().any(|(_, read, _)| read == field)
         };
         let is_affected = model.steps.iter().map(|step| step.assigned.iter().any(is_read)).collect();
-        Some(View { sources, reads, features: features.into_iter().collect(), combinations, is_affected })
+        let seen = Seen::new(features.len());
+        Some(View { sources, reads, features: features.into_iter().collect(), seen, is_affected })
     }
 
     /// Computes the `values` of the terms for a random binding, unless there is none.
