@@ -161,10 +161,17 @@ impl<V> Tally<V> {
     /// Reports in how many of the `runs` the property holds.
     fn frequency(&self, runs: usize, seed: u64) -> Detail {
         let Tally { held, cut, .. } = *self;
-        let mut text = format!("held in {} of {} with seed {seed}", grouped(held), plural(runs, "run"));
-        if cut > 0 {
-            text += &format!("; {} reached a bound (--bound) without a violation", plural(cut, "run"));
-        }
+        let all_runs = format!("{} with seed {seed}", plural(runs, "run"));
+        let text = if cut == 0 {
+            format!("held in {} of {all_runs}", grouped(held))
+        } else {
+            // "Held in 0 of 10 runs" would read as ten violations.
+            format!(
+                "no violation in {} of {all_runs}; a bound (--bound) cut {} of them short",
+                grouped(held + cut),
+                grouped(cut)
+            )
+        };
         Detail::new("simulation", text)
             .with_value(json!({ "runs": runs, "held": held, "cut": cut, "seed": seed }))
     }
