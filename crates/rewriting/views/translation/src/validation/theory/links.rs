@@ -34,6 +34,8 @@ pub(in crate::validation) const MAX_COMPONENTS: usize = 8;
 const MAX_FORMULAS: usize = 8;
 /// The maximum number of pivots of one sort for one formula.
 const MAX_PIVOTS: usize = 8;
+/// The maximum number of lists of pivots for one formula. There is one for each pair of sorts.
+const MAX_LISTS: usize = 32;
 /// The maximum number of abstractions that are evaluated in one state.
 const MAX_PER_STATE: usize = 32;
 
@@ -134,13 +136,16 @@ impl Abstractions {
     }
 }
 
-/// Returns lists of pivots for a formula: the empty one, single pivots, and the first pivots of two sorts.
+/// Returns lists of pivots for a formula: the empty one, single pivots, and the first pivots of two sorts. If
+/// there are too many, it returns an even sample.
 fn pivots(theory: &Theory, formula: &Formula) -> Vec<Vec<Pivot>> {
     let by_sort = theory.sorts.indices().map(|sort| Pivot::all(theory, sort, formula)).collect_vec();
     let mut lists = vec![Vec::new()];
     lists.extend(by_sort.iter().flat_map(|all| all.iter().take(MAX_PIVOTS)).map(|pivot| vec![*pivot]));
     lists.extend(by_sort.iter().filter_map(|all| all.first().copied()).combinations(2));
-    lists
+
+    let stride = lists.len().div_ceil(MAX_LISTS);
+    lists.into_iter().step_by(stride).collect()
 }
 
 /// The meaning of the facts about one component.
