@@ -18,9 +18,9 @@ use paramcheck_explicit::novelty::Feature;
 use paramcheck_explicit::pack::{Cubes, FieldId, Layout, Value};
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use paramcheck_rewriting_rules::component::StateId;
-use paramcheck_rewriting_unfolding::choices::Choices;
+use paramcheck_rewriting_unfolding::choices::{Choices, Roles};
 use paramcheck_rewriting_unfolding::marking::Marking;
-use paramcheck_rewriting_unfolding::net::Net;
+use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
 use paramcheck_temporal::system::{End, Run};
 
 use crate::nets::system::redundant::After;
@@ -73,9 +73,36 @@ pub struct NetSystem<'a, S: State> {
     after: After,
     symmetry: Option<Symmetry>,
     has_quantified_interactions: bool,
+    /// For each quantified interaction, the members that must take part.
+    required: Vec<Vec<Required>>,
     /// The maximum number of choices of one quantified interaction in one state.
     max_choices: usize,
     weight: usize,
+}
+
+/// A member of a quantified interaction that may not stay out. Most interactions are disabled by one of them, and this
+/// test is far cheaper than counting the choices.
+#[derive(Clone, Debug)]
+struct Required {
+    component: ComponentId,
+    /// A [bit](state_bit) for each state in which it has a move.
+    sources: u64,
+}
+
+impl Required {
+    fn all_of(roles: &Roles) -> Vec<Required> {
+        let mut required = Vec::new();
+        for member in roles.members.iter().filter(|member| !member.is_optional) {
+            let sources = member.moves.iter().fold(0, |bits, (_, taken)| bits | state_bit(taken.from));
+            required.push(Required { component: member.component, sources });
+        }
+        required
+    }
+}
+
+/// States may share a bit, which only lets more interactions pass the test.
+fn state_bit(state: StateId) -> u64 {
+    1 << (state.index() % 64)
 }
 
 /// Buffers that are reused from one state to the next.
@@ -134,6 +161,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             after,
             symmetry: None,
             has_quantified_interactions: !net.roles().is_empty(),
+            required: net.roles().iter().map(Required::all_of).collect(),
             max_choices: MAX_CHOICES,
             weight,
         })
@@ -177,6 +205,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             enabled: self.enabled.clone(),
             deltas: self.deltas.clone(),
             after: self.after.clone(),
+            required: self.required.clone(),
             symmetry: None,
             ..*self
         };
@@ -201,6 +230,13 @@ impl<'a, S: State> NetSystem<'a, S> {
     /// or a quantified interaction, whose outcomes are left in `choices`.
     fn outcomes(&self, state: &S, action: Action, choices: &mut Choices, expanded: &mut Expanded) -> usize {
         let count = (action as usize).checked_sub(self.deltas.len()).map_or(1, |quantified_interaction| {
+            let has_move = |member: &Required| {
+                member.sources & state_bit(self.layout.state_of(state, member.component)) != 0
+            };
+            if !self.required[quantified_interaction].iter().all(has_move) {
+                return 0;
+            }
+
             choices.select_enabled(&self.net.roles()[quantified_interaction], |id| {
                 self.layout.state_of(state, id)
             });
