@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_interface::host::{Finished, HostError};
 
-use crate::cli::supervisor::group::Group;
+use crate::cli::supervisor::group::{Census, Group};
 use crate::cli::supervisor::leftovers::{self, Leftover, Registration};
 
 /// The maximum number of bytes that a child may write to a stream.
@@ -23,7 +23,7 @@ pub(super) const MAX_OUTPUT: usize = 64 << 20;
 /// The initial and the maximum interval between polls. Most jobs are short.
 const MIN_POLL: Duration = Duration::from_millis(1);
 pub(super) const MAX_POLL: Duration = Duration::from_millis(10);
-/// The interval between measurements of memory. Each lists all processes of the machine.
+/// The interval between measurements of memory.
 const MEMORY_POLL: Duration = Duration::from_millis(200);
 
 /// A running child. Dropping it kills its whole process group.
@@ -35,6 +35,7 @@ pub(super) struct Running {
     max_memory: Option<u64>,
     peak_memory: Option<u64>,
     measured_at: Option<Instant>,
+    census: Option<Census>,
 }
 
 impl Running {
@@ -55,6 +56,7 @@ impl Running {
             max_memory,
             peak_memory: None,
             measured_at: None,
+            census: None,
         })
     }
 
@@ -66,7 +68,7 @@ impl Running {
     /// Fails if the group has reached its limit on memory, as far as is known.
     pub(super) fn check_memory(&mut self) -> Result<(), HostError> {
         if self.measured_at.is_none_or(|time| time.elapsed() >= MEMORY_POLL) {
-            self.peak_memory = self.peak_memory.max(self.group.resident());
+            self.peak_memory = self.peak_memory.max(self.group.resident(&mut self.census));
             self.measured_at = Some(Instant::now());
         }
 

@@ -5,6 +5,7 @@
 
 use std::io;
 use std::process::{Child, Command};
+use std::time::Instant;
 
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
@@ -18,13 +19,28 @@ pub(in crate::cli) struct Group {
     job: std::sync::Mutex<Option<win32job::Job>>,
 }
 
+/// The members of a group at some time.
+pub(in crate::cli) struct Census {
+    members: Vec<Pid>,
+    valid_until: Instant,
+}
+
+/// A census lists all processes of the machine. It is valid for this many times as long as that has taken.
+const CENSUS_PERIOD: u32 = 100;
+
 impl Group {
-    /// Returns the total resident memory in bytes, if the system reports it.
-    pub(in crate::cli) fn resident(&self) -> Option<u64> {
+    /// Returns the total resident memory in bytes, if the system reports it. It renews the `census` if that is due.
+    pub(in crate::cli) fn resident(&self, census: &mut Option<Census>) -> Option<u64> {
         let mut system = System::new().ok()?;
-        let members = self.members(&mut system);
+        census.take_if(|census| Instant::now() >= census.valid_until);
+        let Census { members, .. } = census.get_or_insert_with(|| {
+            let begin = Instant::now();
+            let members = self.members(&mut system);
+            Census { members, valid_until: Instant::now() + CENSUS_PERIOD * begin.elapsed() }
+        });
+
         let memory = ProcessRefreshKind::nothing().without_tasks().with_memory();
-        system.refresh_processes_specifics(ProcessesToUpdate::Some(&members), false, memory);
+        system.refresh_processes_specifics(ProcessesToUpdate::Some(members), false, memory);
 
         let processes = members.iter().filter_map(|member| system.process(*member));
         processes.map(sysinfo::Process::memory).reduce(u64::saturating_add)
