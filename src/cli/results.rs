@@ -81,7 +81,11 @@ impl Task<'_> {
         let model = &*self.subject.model;
         let engines: Vec<&str> = self.engines.iter().map(String::as_str).collect();
         let plan = Plan { engines: &engines, with_advice: self.with_advice, ..Plan::default() };
-        let options = Options { shows_interim: session.shows_progress(), ..self.options };
+        let options = Options {
+            shows_interim: session.shows_progress(),
+            shows_late_warnings: !self.keeps_order,
+            ..self.options
+        };
         let mut in_time = BTreeSet::new();
         let mut deferred = Vec::new();
         let mut outcome = Ok(());
@@ -96,6 +100,7 @@ impl Task<'_> {
                 session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
             }
             CheckEvent::Interim(result) => progress::note(result),
+            CheckEvent::Warning(warning) => session.diagnostic(warning, Some(&self.subject.source)),
             // Only results for parameterized models have to wait for advice.
             CheckEvent::Verdict(_, result) if model.family().is_some() => {
                 progress::withdraw_note(&result.property.name);

@@ -365,6 +365,7 @@ impl CheckJob<'_> {
                 });
             }
             CheckEvent::Verdict(_, result) => report(result),
+            CheckEvent::Warning(_) => unreachable!("the page gets its warnings with the results"),
             CheckEvent::Complete(_, checked) => match *checked {
                 Ok(result) if has_advice && result.verdict() != Verdict::Proved => {
                     (self.emit)(StreamEvent::Advice { outcome: outcome(result) });

@@ -108,11 +108,18 @@ pub(super) fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings)
 }
 
 pub(super) fn run(entry: &Entry, sink: Sink) -> Findings {
+    run_within(entry, sink, all_threads(), &Budget::unlimited())
+}
+
+fn all_threads() -> usize {
+    std::thread::available_parallelism().map_or(1, usize::from)
+}
+
+fn run_within(entry: &Entry, sink: Sink, threads: usize, budget: &Budget) -> Findings {
     let options =
         if corpus::needs_z3(&entry.case) { paramcheck::default_options() } else { Default::default() };
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let options = paramcheck_interface::Options { threads, shows_interim: sink == Sink::Terminal, ..options };
-    let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), options, &Budget::unlimited());
+    let findings = test::run(ALL, &entry.case, Arc::clone(&entry.source), options, budget);
     findings.unwrap_or_else(|failure| panic!("{}: {failure}", entry.name()))
 }
 
@@ -158,7 +165,9 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
 
 fn conforms(name: &str, entry: &Entry, sink: Sink) {
     let case = &entry.case;
-    let findings = run(entry, sink);
+    let budget = &Budget::unlimited();
+    let threads = if work::has_total(name) { 1 } else { all_threads() };
+    let findings = run_within(entry, sink, threads, budget);
     if let Some(listed) = &case.configuration.diagnostics {
         let found = &findings.diagnostics;
         assert!(findings.has_listed_diagnostics(case), "{name}: expected {listed:?}, found {found:?}");
@@ -182,7 +191,7 @@ fn conforms(name: &str, entry: &Entry, sink: Sink) {
         return;
     }
 
-    work::compare_with_record(name, &results);
+    work::compare_with_record(name, &results, budget.total_work.get());
     work::check_turns(name, &results, case.configuration.notes["overrun"].as_u64());
 
     if scale::is_long() && !corpus::needs_z3(case) && case.position == 0 && corpus::tier(case) < Tier::Nightly

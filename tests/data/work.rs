@@ -1,6 +1,10 @@
 //! Notices slowdowns without a clock, by comparing the work for each case of the corpus with `tests/cases/work.txt`.
 //!
 //! Each line of that file has a case, a property and its work. Small figures are left out.
+//!
+//! For some tiny models and some unknown ones, the property is `(total)`. That figure has all work of the check, including
+//! warnings, analyses and shrinking, and a tight margin. So a new cost for every run fails here.
+//!
 //! `PARAMCHECK_UPDATE=tests/cases/work.txt` rewrites the lines of the cases that are run.
 
 use std::collections::BTreeMap;
@@ -20,6 +24,10 @@ const FLOOR: u64 = 1_000;
 
 /// The number of states of a fixed size that count as one unit of work.
 const STATES_PER_UNIT: u64 = 50;
+
+/// The name in place of a property for all work of a case, and the percentage by which that may exceed its record.
+const TOTAL: &str = "(total)";
+const TOTAL_MARGIN: u64 = 5;
 
 /// The work for each property of one case.
 type Figures = BTreeMap<String, u64>;
@@ -48,16 +56,29 @@ fn work(result: &CheckResult) -> u64 {
     states / STATES_PER_UNIT + attempts::work(listed_attempts(result))
 }
 
-/// Fails if a property of a case has taken more than twice its recorded work.
-pub(super) fn compare_with_record(case: &str, results: &[CheckResult]) {
-    let found: Figures = results.iter().map(|result| (result.property.name.clone(), work(result))).collect();
+/// Whether the record bounds all work of a case. That must then run on one thread, since others may work ahead.
+pub(super) fn has_total(case: &str) -> bool {
+    RECORD.lock().unwrap().get(case).is_some_and(|figures| figures.contains_key(TOTAL))
+}
+
+/// Fails if a property of a case has taken more than twice its recorded work, or if the `total` exceeds its margin.
+pub(super) fn compare_with_record(case: &str, results: &[CheckResult], total: u64) {
+    let mut found: Figures =
+        results.iter().map(|result| (result.property.name.clone(), work(result))).collect();
+    if has_total(case) {
+        found.insert(TOTAL.to_owned(), total);
+    }
     if env::var("PARAMCHECK_UPDATE").is_ok_and(|value| value == PATH) {
         return update(case, found);
     }
 
     let recorded = RECORD.lock().unwrap().get(case).cloned().unwrap_or_default();
     for (property, work) in found {
-        let limit = recorded.get(&property).map_or(FLOOR, |recorded| 2 * recorded);
+        let limit = match recorded.get(&property) {
+            Some(recorded) if property == TOTAL => recorded + recorded * TOTAL_MARGIN / 100,
+            Some(recorded) => 2 * recorded,
+            None => FLOOR,
+        };
         assert!(
             work <= limit,
             "{case}: `{property}` takes {work} units of work, and may take {limit}. If there is a good reason, set \
@@ -67,7 +88,7 @@ pub(super) fn compare_with_record(case: &str, results: &[CheckResult]) {
 }
 
 fn update(case: &str, mut found: Figures) {
-    found.retain(|_, work| 2 * *work > FLOOR);
+    found.retain(|property, work| property == TOTAL || 2 * *work > FLOOR);
     let mut record = RECORD.lock().unwrap();
     record.insert(case.to_owned(), found);
 

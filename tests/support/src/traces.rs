@@ -87,7 +87,9 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
     if trace.language != "labs" {
         forge("a bound", &|trace| trace.max_steps = Some(1_000));
     }
-    forge("an unknown witness", &|trace| trace.witnesses = vec![paramcheck_interface::Witness::agent("Ghost#9")]);
+    forge("an unknown witness", &|trace| {
+        trace.witnesses = vec![paramcheck_interface::Witness::agent("Ghost#9")]
+    });
     if let Some(first) = trace.witnesses.first() {
         forge("a repeated witness", &|trace| trace.witnesses.push(first.clone()));
         forge("witnesses without a property", &|trace| trace.property = None);

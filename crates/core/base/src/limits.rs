@@ -209,6 +209,24 @@ impl Work {
     }
 }
 
+/// The work of a whole run, in budget checks. Clones share the counter.
+///
+/// Much work has a limit of its own, or none: warnings, shrinking, and the recheck of evidence. It all counts here, so a test
+/// can notice a new cost.
+#[derive(Clone, Debug, Default)]
+pub struct TotalWork(Arc<AtomicU64>);
+
+impl TotalWork {
+    /// Returns the work so far.
+    pub fn get(&self) -> u64 {
+        self.0.load(Ordering::Relaxed)
+    }
+
+    fn add(&self, units: u64) {
+        self.0.fetch_add(units, Ordering::Relaxed);
+    }
+}
+
 /// The resources that a run may use. The default is unlimited.
 #[derive(Clone, Debug, Default)]
 pub struct Budget {
@@ -231,6 +249,8 @@ pub struct Budget {
     pub max_grace_period: Option<Duration>,
     /// The remaining work.
     pub work: Work,
+    /// The work so far of this budget and of all that are derived from it.
+    pub total_work: TotalWork,
 }
 
 impl Budget {
@@ -291,11 +311,19 @@ impl Budget {
         Budget { work: Work(Some(Arc::new(AtomicU64::new(units)))), ..self.clone() }
     }
 
+    /// Like [`Budget::with_work`], for a caller that converts the checks to its own unit and then spends that. So they do not
+    /// count in the [`TotalWork`].
+    #[must_use]
+    pub fn meter(&self, checks: u64) -> Self {
+        Budget { total_work: TotalWork::default(), ..self.with_work(checks) }
+    }
+
     /// Checks that the run may continue. This is cheap enough to call every few hundred steps.
     ///
     /// # Errors
     /// The reason why the run must stop.
     pub fn check(&self) -> Result<(), Stop> {
+        self.total_work.add(1);
         if let Some(reason) = self.switch.reason() {
             return Err(reason);
         }
@@ -313,6 +341,7 @@ impl Budget {
     /// # Errors
     /// The reason why the run must stop.
     pub fn spend(&self, units: u64) -> Result<(), Stop> {
+        self.total_work.add(units);
         self.check()?;
         self.work.take(units)
     }
@@ -370,6 +399,15 @@ mod tests {
         assert_eq!([other.check(), other.check()], [Ok(()), Err(Stop::Work)]);
         budget.switch.stop(Stop::Memory);
         assert_eq!(budget.check(), Err(Stop::Memory));
+    }
+
+    #[test]
+    fn the_total_includes_the_work_of_derived_budgets() {
+        let budget = Budget::unlimited();
+        assert_eq!(budget.with_work(10).spend(4), Ok(()));
+        assert_eq!(budget.for_evidence().check(), Ok(()));
+        assert_eq!(budget.meter(10).check(), Ok(()));
+        assert_eq!(budget.total_work.get(), 6);
     }
 
     #[test]

@@ -97,6 +97,8 @@ pub enum CheckEvent<'a> {
     Verdict(PropertyId, &'a CheckResult),
     /// The last event for a property. It is sent for every requested property, and for a runtime error that was found.
     Complete(PropertyId, Box<Decided>),
+    /// A warning that no result has had. It is sent only if [`Options::shows_late_warnings`] is set.
+    Warning(&'a Diagnostic),
 }
 
 /// Decides `properties`, and sends each result to `events` as soon as it is known.
@@ -434,12 +436,32 @@ impl Run<'_, '_> {
                 results.finish(id, Ok(result));
             }
         })?;
+        if self.options.shows_late_warnings && group.iter().any(|id| results.finished.contains(id)) {
+            results.send_late_warnings(&group, &decided);
+        }
         let pairs = group.into_iter().zip(decided);
         Ok(pairs.filter(|(id, decided)| decided.is_err() || !results.finished.contains(id)).collect())
     }
 }
 
 impl Results<'_, '_> {
+    /// Sends the warnings that have been added to the results of a `group` after they were reported.
+    fn send_late_warnings(&mut self, group: &[PropertyId], decided: &[Decided]) {
+        for (id, decided) in group.iter().zip(decided) {
+            let Ok(result) = decided else { continue };
+            for warning in &result.warnings {
+                if self.finished.contains(id) && !self.has_sent(warning) {
+                    self.warnings.push(warning.clone());
+                    (self.events)(CheckEvent::Warning(warning));
+                }
+            }
+        }
+    }
+
+    fn has_sent(&self, warning: &Diagnostic) -> bool {
+        self.warnings.iter().any(|known| known.message == warning.message && known.span() == warning.span())
+    }
+
     /// Reports a final result.
     fn finish(&mut self, id: PropertyId, decided: Decided) {
         let Ok(mut result) = decided else {
@@ -472,12 +494,7 @@ impl Results<'_, '_> {
             self.finished.insert(id);
         }
 
-        result.warnings.retain(|warning| {
-            !self
-                .warnings
-                .iter()
-                .any(|known| known.message == warning.message && known.span() == warning.span())
-        });
+        result.warnings.retain(|warning| !self.has_sent(warning));
         self.warnings.extend_from_slice(&result.warnings);
         if let Some(skipped) = self.options.skip
             && is_open

@@ -88,11 +88,26 @@ impl Method {
 /// The least work that diagrams get for each agent. Even a diagram of linear size needs this much.
 const WORK_PER_AGENT: u64 = 4_000;
 
+/// The limits up to which a turn of explicit search or of IC3 is only a first try.
+const BRIEF_STATES: u64 = 200_000;
+const BRIEF_IC3_WORK: u64 = 1 << 21;
+
+/// The number of agents up to which explicit search usually wins, so that IC3 gets less work for its first try.
+const FEW_AGENTS: usize = 10;
+
 impl Turn<Method> {
     /// Returns `options` with the limit of this turn, for a system with this many `agents`.
     pub fn options<'a>(self, options: &Options<'a>, agents: usize) -> Options<'a> {
         let Some(work) = self.work else { return *options };
         match self.method {
+            // A state of a large system has more successors, and each is longer. Few such systems are small enough.
+            Method::Explicit if work <= BRIEF_STATES => {
+                let states = states_per_turn(states_per_turn(work as usize, agents), agents);
+                Options { max_states: Some(states), is_by_novelty: false, ..*options }
+            }
+            Method::Ic3 if work <= BRIEF_IC3_WORK && agents <= FEW_AGENTS => {
+                Options { max_work: Some(work / 2), ..*options }
+            }
             Method::Explicit | Method::Novelty => Options {
                 max_states: Some(states_per_turn(work as usize, agents)),
                 is_by_novelty: self.method == Method::Novelty,

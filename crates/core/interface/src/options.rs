@@ -55,6 +55,8 @@ pub struct Options<'a> {
     pub is_engine_free: bool,
     /// Whether the caller shows interim results, so that they are worth some work. Verdicts do not depend on it.
     pub shows_interim: bool,
+    /// Whether the caller shows warnings that come after the last verdict, which then need not wait for them.
+    pub shows_late_warnings: bool,
     /// The state-space reduction, one of [`Info::reductions`](crate::Info::reductions); by default the engine
     /// chooses.
     pub reduction: Option<&'a str>,
@@ -90,6 +92,7 @@ impl Default for Options<'_> {
             has_named_properties: false,
             is_engine_free: false,
             shows_interim: false,
+            shows_late_warnings: false,
             reduction: None,
             cluster: None,
             host: None,

@@ -296,7 +296,7 @@ impl Interpreter {
                 }
             }
         }
-        expanded
+        Expanded { extra_work: visit.extra_work(), ..expanded }
     }
 
     /// Calls `each` on the targets of a command, without the conjuncts of its guard that `is_ignored` selects.

@@ -135,6 +135,7 @@ impl RewritingModel {
                 model: self,
                 tuning: tuning(engine, options)?,
                 shows_interim: options.shows_interim,
+                shows_late_warnings: options.shows_late_warnings,
             }),
             Some(_) if options.invariants.is_some() => {
                 let message = "--invariants applies to proofs for all sizes, but instances are selected";

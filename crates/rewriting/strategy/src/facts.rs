@@ -89,6 +89,8 @@ pub(crate) enum Fact {
     SmtLemma(Lemma),
     /// Z3 has tried this request without inferring lemmas.
     SmtChecked(Request),
+    /// Z3 has done this much further work, even if that has exceeded its turn.
+    SmtWork(u64),
     /// Z3 has this version.
     SmtVersion(String),
     /// Z3 is missing or has failed. It is not started again.
@@ -262,6 +264,10 @@ impl<'s> Facts<'s> {
             Fact::SmtChecked(request) => {
                 let solved = self.solved_mut();
                 solved.checked.insert(request, solved.lemmas.len());
+            }
+            Fact::SmtWork(work) => {
+                let solved = self.solved_mut();
+                solved.work = solved.work.saturating_add(work);
             }
             Fact::SmtVersion(version) => self.solved_mut().version = Some(version),
             Fact::SmtUnavailable(gap) => {

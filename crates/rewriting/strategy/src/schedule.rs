@@ -19,7 +19,7 @@ mod lifting;
 mod needs;
 mod slots;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
@@ -83,7 +83,7 @@ pub fn solve<'s>(
 
 /// Whether a limit has been reached. Unlike [`Budget::check`], this costs no work.
 fn is_spent(budget: &Budget) -> bool {
-    budget.with_work(budget.work.left()).check().is_err()
+    budget.meter(budget.work.left()).check().is_err()
 }
 
 /// A problem, with the progress on it.
@@ -281,7 +281,8 @@ impl<'p, 's> Scheduler<'p, 's> {
     ) -> Result<(), Invalid> {
         let id = JobId { problem, method: slot.method() };
         let mut derived = None;
-        for (done, group) in groups.iter().enumerate() {
+        let mut waiting = VecDeque::from(groups.to_vec());
+        while let Some(group) = &waiting.pop_front() {
             let node = &self.nodes[problem.0];
             let job = self.jobs.entry(id).or_insert_with(|| Job::new(id.method, node.problem));
             let allowance = job.allowance(slot.round, group);
@@ -291,7 +292,7 @@ impl<'p, 's> Scheduler<'p, 's> {
 
             // MONA has no limit on work, so only its share of the time keeps one proof from starving the others.
             let shares_time = id.method.row().role == Role::SetProver && allowance == Allowance::Unlimited;
-            let budget = &share(self.budget, if shares_time { groups.len() - done } else { 1 });
+            let budget = &share(self.budget, if shares_time { waiting.len() + 1 } else { 1 });
 
             let mut facts = match self.take_turn(id, slot.round, group, budget) {
                 // A derived model has further initial states, and their runtime errors are not the user's.
@@ -304,6 +305,16 @@ impl<'p, 's> Scheduler<'p, 's> {
                 derived = Some((derivations, earlier.map_or(pace, |earlier| pace.max(earlier))));
             }
             self.publish(problem, facts)?;
+
+            // A prover ends its turn to report a proof. The other properties get the rest of that turn.
+            let facts = &self.nodes[problem.0].facts;
+            let has_proof = group.iter().any(|target| facts.task(target.id).is_proved());
+            if has_proof && id.method.row().role == Role::Prover && !is_spent(self.budget) {
+                let paused = self.paused_among(id, group);
+                if !paused.is_empty() {
+                    waiting.push_front(paused);
+                }
+            }
         }
 
         match derived {
@@ -312,6 +323,19 @@ impl<'p, 's> Scheduler<'p, 's> {
             }
             None => Ok(()),
         }
+    }
+
+    /// Returns the properties of a `group` that still matter, and on which a job is paused.
+    fn paused_among(&self, job: JobId, group: &[Target<'s>]) -> Vec<Target<'s>> {
+        let demand = self.demand();
+        let mut paused = group.to_vec();
+        paused.retain(|target| {
+            let task = self.nodes[job.problem.0].facts.task(target.id);
+            task.is_open()
+                && task.paused.contains(&job.method)
+                && demand.is_wanted(Claim { problem: job.problem, property: target.id })
+        });
+        paused
     }
 
     /// Gives a job one turn, and returns all that it has found.

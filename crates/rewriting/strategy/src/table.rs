@@ -80,7 +80,17 @@ macro_rules! table {
 
 // A method begins in a later round if most properties are decided without it.
 table! {
-    /// Searches the instances in order of size. If there are finitely many, that is a proof.
+    /// Searches the smallest instances for a few units of work, and only in the first round.
+    Glance => Row {
+        names: &["search"],
+        role: Role::Search, properties: Properties::Safety, share: None, first_round: 0, lag: Lag::None,
+        runs_on: &[Model, Conjectures, Generalized],
+        parts: &[],
+        start: Joint(search::glance),
+    },
+
+    /// Searches the instances in order of size. If there are finitely many, that is a proof. In the first round, it comes
+    /// after `clauses`.
     Search => Row {
         names: &["search"],
         role: Role::Search, properties: Properties::All, share: Some(3), first_round: 0, lag: Lag::None,
@@ -148,10 +158,11 @@ table! {
         start: Each(ranking::start),
     },
 
-    /// Derives the model without its counters, if it finds equations for them.
+    /// Derives the model without its counters, if it finds equations for them. It ignores its share if no proof is possible
+    /// without them.
     Equations => Row {
         names: &["equations"],
-        role: Role::Prover, properties: Properties::All, share: None, first_round: 0, lag: Lag::None,
+        role: Role::Prover, properties: Properties::All, share: Some(4), first_round: 0, lag: Lag::None,
         runs_on: &[Model, Conjectures, Relaxed, RelaxedRules, Generalized],
         parts: &[],
         start: Joint(derived::without_counters),
@@ -164,6 +175,16 @@ table! {
         runs_on: &[Model, Generalized],
         parts: &[],
         start: Joint(derived::without_large_numbers),
+    },
+
+    /// Infers lemmas from the slices of counterexamples to induction, and has the clause engine prove them. Skipping `clauses`
+    /// or `clauses/inference` skips it too. With a time limit, its share is one round ahead.
+    Slices => Row {
+        names: &["slices"],
+        role: Role::Fallback, properties: Properties::Safety, share: Some(15), first_round: 4, lag: Lag::None,
+        runs_on: &[Model, Generalized],
+        parts: &[],
+        start: Joint(slices::start),
     },
 
     /// Derives the model without its assumptions on sizes, and the model without `init`.
@@ -186,8 +207,8 @@ table! {
         start: Joint(derived::with_all_invariants),
     },
 
-    /// Lets Z3 check the invariants as they are written, within its own limits. It takes an invariant at once if that needs
-    /// arithmetic that the other provers lack. It takes any other property as a last resort.
+    /// Lets Z3 check the invariants as they are written. It cannot pause, and the share of the next row pays for it. It takes
+    /// an invariant at once if that needs arithmetic that the other provers lack, and any other property as a last resort.
     Z3 => Row {
         names: &["z3"],
         role: Role::Solver, properties: Properties::All, share: None, first_round: 1, lag: Lag::None,
@@ -226,7 +247,7 @@ table! {
 
     /// Searches instances with two or three components of a type, and those in which a prover could not exclude a violation.
     /// It expands the states with a new combination of values first, and resumes each search in its next turn. It uses only a
-    /// third of its share unless an invariant has a counterexample to induction.
+    /// third of its share, but all of it from round 4 on if an invariant has a counterexample to induction.
     Novelty => Row {
         names: &["swarm", "swarm/exhaustive", "swarm/novelty"],
         role: Role::Search, properties: Properties::Safety, share: Some(15), first_round: 2, lag: Lag::None,
@@ -270,16 +291,6 @@ table! {
         runs_on: &[Model, Conjectures],
         parts: &[],
         start: Joint(derived::less_general),
-    },
-
-    /// Infers lemmas from the slices of counterexamples to induction, and has the clause engine prove them. Skipping `clauses`
-    /// or `clauses/inference` skips it too.
-    Slices => Row {
-        names: &["slices"],
-        role: Role::Fallback, properties: Properties::Safety, share: Some(15), first_round: 3, lag: Lag::None,
-        runs_on: &[Model, Generalized],
-        parts: &[],
-        start: Joint(slices::start),
     },
 
     /// Searches single instances with too many states to list: for the state that no set of states excludes, and with IC3.

@@ -139,6 +139,11 @@ impl<'a> Task<'a> {
         }
     }
 
+    /// Returns the work of its turns so far.
+    pub(crate) fn work(&self) -> u64 {
+        self.log.iter().filter(|record| record.time.is_some()).map(|record| record.work).sum()
+    }
+
     pub(crate) fn target(&self) -> Target<'a> {
         Target { id: self.id, property: self.property, goal: self.goal }
     }

@@ -32,6 +32,17 @@ pub(crate) mod rounds {
     pub(crate) const PREMISE_ROUNDS: usize = 3;
 }
 
+/// The search in order of size.
+pub(crate) mod search {
+    /// Its work before any prover has had a turn. It finds the bugs of the smallest instances, and delays a proof of five
+    /// units only a little.
+    pub(crate) const GLANCE_WORK: u64 = 8;
+    /// The least and the greatest work of an exhaustive search for a shorter counterexample.
+    pub(crate) const SHORTENING_WORK: [u64; 2] = [150, 1_500];
+    /// Between these, it gets one of this many parts of the work that has found the counterexample.
+    pub(crate) const SHORTENING_PARTS: u64 = 4;
+}
+
 /// The proofs by recurrent sets.
 pub(crate) mod recurrent_sets {
     /// If dropping transitions is slow, the attempt with all transitions gets this much work before it, until it has failed
@@ -65,6 +76,8 @@ pub(crate) mod novelty {
     pub(crate) const LEVEL_FACTOR: u64 = 3;
     /// The searches use one of this many parts of their share, unless an invariant has a counterexample to induction.
     pub(crate) const USUAL_PARTS: u64 = 3;
+    /// The first round in which that makes a difference. Most proofs that need lemmas are found until then.
+    pub(crate) const FULL_ROUND: usize = 4;
     /// The number of levels. The last has 34 components of a type, which only a model with few states gets to.
     pub(crate) const LEVELS: u32 = 96;
     /// The level of the instances in which a prover could not exclude a violation.

@@ -25,7 +25,7 @@ pub(crate) const EXPANSION: Rate = Rate(1);
 /// Runs an engine within `budget`, and charges its work at `rate`. If the engine runs out of work, so does `budget`.
 pub(crate) fn metered<T>(budget: &Budget, rate: Rate, engine: impl FnOnce(&Budget) -> T) -> T {
     let granted = budget.work.left().saturating_mul(rate.0);
-    let meter = budget.with_work(granted);
+    let meter = budget.meter(granted);
     let result = engine(&meter);
 
     charge(budget, (granted - meter.work.left()).div_ceil(rate.0));
@@ -36,7 +36,7 @@ pub(crate) fn metered<T>(budget: &Budget, rate: Rate, engine: impl FnOnce(&Budge
 ///
 /// A translation cannot be resumed and has limits on its size, so the end of a turn does not interrupt it.
 pub(crate) fn translating<T>(budget: &Budget, rate: Rate, translate: impl FnOnce(&Budget) -> T) -> T {
-    let meter = budget.with_work(u64::MAX);
+    let meter = budget.meter(u64::MAX);
     let translated = translate(&meter);
 
     charge(budget, (u64::MAX - meter.work.left()) / rate.0);

@@ -2,7 +2,7 @@
 //!
 //! Take an invariant of a system with 10⁹ states. Explicit search gives up after 200,000 states, and random runs find no violation.
 //! Decision diagrams come next. If they prove the invariant, no further turn is taken. Otherwise IC3 and a search by novelty follow,
-//! and then all engines get larger limits. In a system with many agents, explicit search gets proportionally fewer states.
+//! and then all engines get larger limits. In a system with many agents, explicit search gets fewer states, above all in its first turn.
 //!
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample. A larger one is also searched by novelty, which gets much deeper.

@@ -52,7 +52,8 @@ impl Binding {
 /// Formats a place, as in `log[2].term` or `sent[a, b]`.
 fn place_name(place: &[Selector]) -> String {
     let mut name = String::new();
-    let are_indices = |left: &Selector, right: &Selector| matches!((left, right), (Selector::Index(_), Selector::Index(_)));
+    let are_indices =
+        |left: &Selector, right: &Selector| matches!((left, right), (Selector::Index(_), Selector::Index(_)));
     for part in place.chunk_by(are_indices) {
         match &part[0] {
             Selector::Name(variable) if name.is_empty() => name += variable,

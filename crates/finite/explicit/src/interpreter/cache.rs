@@ -8,9 +8,10 @@
 //!
 //! - Whatever depends on the value of a slot logs that slot. Logging too much only costs hits.
 //! - A run that a hit could not repeat exactly drops its log, and is not cached. This includes a run that charges the
-//!   budget, so the work is the same with and without the cache.
+//!   budget, so an exhausted budget ends an evaluation at the same point with and without the cache.
 //!
-//! All threads share the trees. Their contents depend on the order of the states, but no result does.
+//! All threads share the trees. Their contents depend on the order of the states, but no step does. A miss counts as work,
+//! so a search with a limit on work must have one thread to end at the same state every time.
 
 mod condition;
 #[cfg(test)]
@@ -37,6 +38,9 @@ pub(super) const MAX_BYTES: usize = 16 << 20;
 
 /// The trees get at most one part in this many of [`Limits::memory`].
 const MEMORY_FRACTION: usize = 16;
+
+/// The work of interpreting one command, as in [`Hints::weight`](crate::system::Hints::weight).
+const MISS_WORK: usize = 24;
 
 /// The slots that an evaluation has used.
 #[derive(Clone, Default)]
@@ -133,12 +137,20 @@ pub(super) struct Visit<'a> {
     state: &'a Packed,
     scratch: &'a mut Scratch,
     is_unpacked: bool,
+    /// The number of commands that the cache has lacked.
+    misses: usize,
 }
 
 impl<'a> Visit<'a> {
     #[inline]
     pub(super) fn new(system: &'a Interpreter, state: &'a Packed, scratch: &'a mut Scratch) -> Self {
-        Visit { system, state, scratch, is_unpacked: false }
+        Visit { system, state, scratch, is_unpacked: false, misses: 0 }
+    }
+
+    /// Returns the work for the commands that had to be interpreted.
+    #[inline]
+    pub(super) fn extra_work(&self) -> usize {
+        self.misses * MISS_WORK
     }
 
     /// Returns the packed state.
@@ -185,6 +197,7 @@ impl<'a> Visit<'a> {
         number: usize,
         each: &mut impl FnMut(Option<Packed>, &mut Frame) -> ControlFlow<()>,
     ) -> Flow {
+        self.misses += 1;
         let Visit { system, state, .. } = *self;
         let command = &system.program.commands[number];
         let tree = &system.trees[number];

@@ -1,17 +1,19 @@
 //! Finds the parts of a model that no run uses: actions, local states and components.
 //!
 //! No search up to three nodes may have seen `elect` fire. That alone means little, since it may need five. So
-//! [`actions`] lists it only if the provers show, with little work, that its guard is unreachable for all sizes.
+//! [`actions`] takes a few random runs. It lists `elect` only if they miss it too, and the provers show with little work
+//! that its guard is unreachable for all sizes.
 
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_rewriting_automata::kind::InvariantKind;
-use paramcheck_rewriting_protocol::model::{Action, ActionId};
+use paramcheck_rewriting_protocol::model::{Action, ActionId, Protocol};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_rules::component::{StateId, TypeId};
 use paramcheck_rewriting_rules::tree::RewritingTree;
+use paramcheck_rewriting_search::random::swarm::Swarm;
 use paramcheck_rewriting_strategy::task::Task;
 use paramcheck_rewriting_strategy::{Tuning, Vacuous};
 use paramcheck_rewriting_unfolding::net::ComponentId;
@@ -21,6 +23,10 @@ use crate::model::RewritingModel;
 
 /// The work for the proofs that actions or states never occur.
 const ACTION_WORK: u64 = 1_500;
+
+/// The work of the random runs that look for the other actions, in budget checks, and their least number.
+const RUN_WORK: u64 = 400;
+const MIN_RUNS: u64 = 4;
 
 /// The maximum number of local states that get such a proof of their own.
 const MAX_PROOFS: usize = 16;
@@ -69,10 +75,12 @@ pub(crate) fn actions<'m>(
         return Vec::new();
     }
 
-    let unseen = model.protocol.actions.enumerate().filter(|(id, action)| {
-        !model.protocol.cases(*id).any(|case| enabled.contains(&case)) && !action.is_switched_off()
-    });
-    let mut idle = unseen.map(|(_, action)| action).collect_vec();
+    let mut enabled = enabled.clone();
+    if model.selected.is_none() {
+        add_actions_of_runs(model, &mut enabled, budget);
+    }
+
+    let mut idle = unseen(&model.protocol, &enabled);
     if is_expected && let Some(first) = idle.first().copied() {
         idle.retain(|action| action.span == first.span && action.name == first.name);
     }
@@ -86,6 +94,33 @@ pub(crate) fn actions<'m>(
     }
     idle.dedup_by_key(|action| (action.span, action.name.clone()));
     idle
+}
+
+/// Lists the actions that are not among the `enabled` ones.
+fn unseen<'p>(protocol: &'p Protocol, enabled: &BTreeSet<ActionId>) -> Vec<&'p Action> {
+    let mut unseen = Vec::new();
+    for (id, action) in protocol.actions.enumerate() {
+        if !protocol.cases(id).any(|case| enabled.contains(&case)) && !action.is_switched_off() {
+            unseen.push(action);
+        }
+    }
+    unseen
+}
+
+/// Takes a few random runs, until every action is `enabled`. That is far cheaper than a proof that is bound to fail.
+fn add_actions_of_runs(model: &RewritingModel, enabled: &mut BTreeSet<ActionId>, budget: &Budget) {
+    let is_complete = |enabled: &BTreeSet<ActionId>| unseen(&model.protocol, enabled).is_empty();
+    if is_complete(enabled) {
+        return;
+    }
+
+    let Some(mut swarm) = Swarm::brief(model.subject()) else { return };
+    let budget = &budget.with_work(RUN_WORK);
+    while !is_complete(enabled) && !swarm.has_enough_runs() && budget.check().is_ok() {
+        if let Some(trial) = budget.bounded(RUN_WORK / MIN_RUNS, |budget| swarm.run(&[], None, budget)) {
+            enabled.extend(trial.actions);
+        }
+    }
 }
 
 /// The sign that an instance may be unintended, because some of its components can never move.

@@ -78,7 +78,7 @@ pub(crate) fn stuck_component(model: &RewritingModel, budget: &Budget) -> Option
 fn search(model: &RewritingModel, local: LocalDeadlock, budget: &Budget) -> Option<Violated> {
     let goal = &Goal::Temporal(Temporal::LocalDeadlock(local));
     let subject = model.subject();
-    let mut swarm = Swarm::new(subject, 0)?;
+    let mut swarm = Swarm::brief(subject)?;
     let work = (LEAST_WORK + WORK_PER_SCALE * swarm.total_scale() as u64).min(MAX_WORK);
 
     let mut selected = Vec::new();
@@ -93,7 +93,7 @@ fn search(model: &RewritingModel, local: LocalDeadlock, budget: &Budget) -> Opti
 
     let budget = &budget.with_work(work);
     let mut nets = selected.iter().map(AsRef::as_ref).cycle();
-    while budget.check().is_ok() {
+    while !swarm.has_enough_runs() && budget.check().is_ok() {
         let trial = budget.bounded(work / 2, |budget| swarm.run(&[goal], nets.next(), budget));
         if let Some(violated) = trial.and_then(|mut trial| trial.violated.remove(0)) {
             return Some(violated);

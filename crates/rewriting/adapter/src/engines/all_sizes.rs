@@ -3,6 +3,7 @@
 //! Suppose that `mutex` is proved in the first round, and `served` in the fourth. The result of `mutex` is sent at
 //! once, so the user need not wait for it. That of `served` is held until the search has ended. It then gets all that
 //! is known about initial states, and carries the warnings about the model, such as an action that has never fired.
+//! On a terminal, it is sent at once too, and the warnings follow it.
 
 mod describer;
 
@@ -36,6 +37,7 @@ pub(crate) struct AllSizes<'a> {
     pub(crate) model: &'a RewritingModel,
     pub(crate) tuning: Tuning,
     pub(crate) shows_interim: bool,
+    pub(crate) shows_late_warnings: bool,
 }
 
 impl Engine for AllSizes<'_> {
@@ -54,7 +56,7 @@ impl Engine for AllSizes<'_> {
         if let Some(pinned) = pinning::choose(model.subject(), budget) {
             let protocol = Arc::new(model.protocol.with_pinned(pinned));
             let model = &RewritingModel { protocol, ..model.clone() };
-            let engine = AllSizes { model, tuning: self.tuning.clone(), shows_interim: self.shows_interim };
+            let engine = AllSizes { model, tuning: self.tuning.clone(), ..*self };
             return engine.decide(properties, purpose, budget, send);
         }
 
@@ -79,6 +81,7 @@ impl Engine for AllSizes<'_> {
             describer: Describer { model, problem: &problem, selected: properties, budget },
             send,
             begin,
+            shows_late_warnings: self.shows_late_warnings,
             diagnoses: Diagnoses::new(properties),
             sent: BTreeSet::new(),
             held: BTreeMap::new(),
@@ -103,6 +106,7 @@ struct Run<'a, 's> {
     describer: Describer<'a, 's>,
     send: Events<'a>,
     begin: Instant,
+    shows_late_warnings: bool,
     diagnoses: Diagnoses<'a>,
     /// The properties whose results have been sent.
     sent: BTreeSet<PropertyId>,
@@ -133,10 +137,11 @@ impl Run<'_, '_> {
         let elapsed = self.begin.elapsed();
         let result = described.map(|result| CheckResult { elapsed, ..result });
 
-        // Another result must remain to carry the warnings of later turns. And a proof may still get its initial state.
+        // Some result may have to carry the warnings of later turns. And a proof may still get its initial state.
         let remains =
             |other: &Task<'_>| other.decision.is_none() && other.property.inclusion != Inclusion::IfViolated;
-        let may_be_shown = ids.iter().any(|id| remains(known.task(*id))) && !known.lacks_start();
+        let are_warnings_shown = self.shows_late_warnings || ids.iter().any(|id| remains(known.task(*id)));
+        let may_be_shown = are_warnings_shown && !known.lacks_start();
         match result {
             Ok(mut result) if ids.contains(&task.id) && (may_be_shown || !task.is_proved()) => {
                 if task.is_proved() {

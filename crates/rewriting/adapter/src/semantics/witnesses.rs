@@ -41,7 +41,11 @@ pub(crate) fn violated_bindings(
 }
 
 /// Returns the positions of the obligations of `temporal` whose quantified names have the `given` values.
-pub(super) fn obligations_with(instance: &Instance<'_>, temporal: &Temporal, given: &[Witness]) -> Vec<usize> {
+pub(super) fn obligations_with(
+    instance: &Instance<'_>,
+    temporal: &Temporal,
+    given: &[Witness],
+) -> Vec<usize> {
     let Some(response) = with_bindings(instance, temporal) else { return Vec::new() };
     let mut positions = Vec::new();
     for (position, values) in instance.choices_of(response).into_iter().flatten().enumerate() {

@@ -95,7 +95,7 @@ impl Effort {
 
     /// Runs code of another crate, and counts each of its budget checks as this many units.
     pub(crate) fn metered<T>(&self, units: u64, task: impl FnOnce(&Budget) -> T) -> T {
-        let budget = self.budget.with_work(u64::MAX);
+        let budget = self.budget.meter(u64::MAX);
         let result = task(&budget);
         let checks = u64::MAX - budget.work.left();
         self.spent.set(self.spent.get() + units * checks);

@@ -142,6 +142,9 @@ struct Claims {
     underivable: Vec<usize>,
     /// The failed inductions along links, by obligation with its premises.
     link_failures: FxHashMap<Formula, links::Failures>,
+    /// The failed attempts to exclude an error by a least element, by the obligation and the position of the element. Each has
+    /// the premises that it was given. Every hard obligation of a lemma would repeat them.
+    least_failures: FxHashMap<(Task, usize), Vec<Inference>>,
 }
 
 /// An obligation without a refutation.
@@ -252,6 +255,7 @@ impl Claims {
             hard: Vec::new(),
             underivable: Vec::new(),
             link_failures: FxHashMap::default(),
+            least_failures: FxHashMap::default(),
         };
         claims.import_clauses(search);
 

@@ -87,10 +87,13 @@ struct Batch {
     queries: Vec<String>,
 }
 
+/// The open obligations, each with the number of its next attempt.
+type Pending = BTreeMap<usize, usize>;
+
 /// The length from which a batch is sent. Smaller queries wait for each other, since each exchange takes time.
 const BATCH_BYTES: usize = 100_000;
 
-/// One run of the solver on all open obligations.
+/// One run of the solver on some open obligations.
 #[derive(Clone, Copy)]
 struct Attempt {
     assumed: Assumed,
@@ -238,21 +241,20 @@ impl Export<'_> {
     /// Tries the `open` obligations with all `candidates` as premises. Returns one gap for each property that has any.
     fn round(
         &mut self,
-        mut open: Vec<usize>,
+        open: Vec<usize>,
         candidates: &BTreeSet<usize>,
         extent: Extent,
         solver: &dyn Solver,
     ) -> Result<BTreeMap<usize, Gap>, SolverFailure> {
-        let mut gaps = BTreeMap::new();
-        for number in 1..ATTEMPTS.len() {
-            if number == CHEAP_ATTEMPTS {
-                gaps = self.counterexamples(&open, candidates, extent, solver)?;
-                open.retain(|id| !gaps.contains_key(&self.obligations[*id].property));
-            }
-            open = self.attempt(number, &open, candidates, solver)?;
-        }
+        let mut open: Pending = open.into_iter().map(|id| (id, 1)).collect();
+        self.escalate(&mut open, CHEAP_ATTEMPTS, candidates, solver)?;
+        let mut gaps =
+            self.counterexamples(&open.keys().copied().collect_vec(), candidates, extent, solver)?;
+        open.retain(|id, _| !gaps.contains_key(&self.obligations[*id].property));
+        self.escalate(&mut open, ATTEMPTS.len(), candidates, solver)?;
 
         // An obligation that has failed says more than one that was not tried.
+        let mut open = open.into_keys().collect_vec();
         open.sort_by_key(|id| !self.sent.contains(id));
         for id in open {
             let Obligation { property, moment, .. } = self.obligations[id];
@@ -265,6 +267,31 @@ impl Export<'_> {
             });
         }
         Ok(gaps)
+    }
+
+    /// Makes the attempts before the one with the number `end`, and removes the obligations that are proved. A property needs
+    /// all its obligations, so only the first that is open gets attempts. The cheapest attempt of any property comes first.
+    fn escalate(
+        &mut self,
+        open: &mut Pending,
+        end: usize,
+        candidates: &BTreeSet<usize>,
+        solver: &dyn Solver,
+    ) -> Result<(), SolverFailure> {
+        loop {
+            let firsts = open.keys().copied().unique_by(|id| self.obligations[*id].property);
+            let due = firsts.filter(|id| open[id] < end).min_set_by_key(|id| open[id]);
+            let Some(number) = due.first().map(|id| open[id]) else { return Ok(()) };
+
+            let remaining = self.attempt(number, &due, candidates, solver)?;
+            for id in due {
+                if remaining.contains(&id) {
+                    open.insert(id, number + 1);
+                } else {
+                    open.remove(&id);
+                }
+            }
+        }
     }
 
     /// Makes the attempt with this `number` on some obligations, and returns those that remain open.

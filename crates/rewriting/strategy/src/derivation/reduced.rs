@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_base::index::Idx;
-use paramcheck_base::limits::Budget;
 use paramcheck_interface::{Kind, Property, PropertyId};
 use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
@@ -18,7 +17,7 @@ use paramcheck_rewriting_translation::counters::{self, Claim, NoReduction, Reduc
 use super::{Derivation, Obligation};
 use crate::task::{CounterGap, Obstacle};
 use crate::turn::{Ending, require};
-use crate::views::counters::{equations, needs_equation};
+use crate::views::counters::{Equations, needs_equation};
 
 /// The positions of the three problems.
 const START: usize = 0;
@@ -99,10 +98,9 @@ impl Reduced {
     }
 }
 
-/// Returns the model without the counters that have equations.
-pub(crate) fn without_counters(subject: Subject<'_>, budget: &Budget) -> Result<Arc<Derivation>, Ending> {
+/// Returns the model without the counters for which equations were `found`.
+pub(crate) fn without_counters(subject: Subject<'_>, found: Equations) -> Result<Arc<Derivation>, Ending> {
     let declined = |gap| Ending::Declined(Some(Obstacle::Counters(gap)));
-    let found = equations(subject, budget)?;
     let is_obstacle =
         |counter: &VariableId| found.invariants.is_empty() || needs_equation(subject.protocol, *counter);
     if let Some(counter) = found.missing.into_iter().find(is_obstacle) {

@@ -19,6 +19,8 @@ pub(crate) struct Solved {
     pub(crate) results: BTreeMap<PropertyId, Result<Proof, SmtGap>>,
     /// The inferred lemmas that have been proved.
     pub(crate) lemmas: Vec<Lemma>,
+    /// The work of all its turns.
+    pub(crate) work: u64,
     /// The version of the program, once it has replied.
     pub(crate) version: Option<String>,
     /// The requests that a check as written would only repeat, each with the number of lemmas that the check had.

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use paramcheck_base::index::Idx;
+use paramcheck_base::limits::Budget;
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::relaxation::Relaxation;
 use paramcheck_rewriting_protocol::model::Protocol;
@@ -17,8 +18,8 @@ use crate::facts::{Draft, Fact, Pace};
 use crate::table::MethodId;
 use crate::turn::{Attempt, Ending, Turn, require};
 use crate::views::Problem;
-use crate::views::counters::candidates;
-use crate::work::{SAMPLES, metered};
+use crate::views::counters::{candidates, equations_from, needs_reduction, no_samples};
+use crate::work::{SAMPLES, metered, translating};
 
 /// The number of times that the provers may start again with more lemmas from Z3.
 const MAX_VERSIONS: usize = 3;
@@ -36,18 +37,25 @@ fn report(
 
 /// Replaces counters by the counts that they equal.
 pub(crate) fn without_counters<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
-    let has_counters = !candidates(problem.subject.protocol).is_empty();
-    let mut result = None;
+    let subject = problem.subject;
+    let has_counters = !candidates(subject.protocol).is_empty();
+    let mut samples = None;
+    let mut derived = None;
     Box::new(move |_, draft, turn| {
         require(problem.tuning.uses_clauses() && has_counters)?;
-        let derived = result.get_or_insert_with(|| {
-            metered(turn.budget, SAMPLES, |budget| reduced::without_counters(problem.subject, budget))
-        });
-        let derived = derived.clone();
-        if let Err(Ending::Paused) = derived {
-            result = None;
+        if derived.is_none() {
+            let kept = samples.get_or_insert_with(|| no_samples(subject));
+            let search = |budget: &Budget| equations_from(subject, kept, budget);
+            let found = if needs_reduction(subject.protocol) {
+                translating(turn.budget, SAMPLES, search)?
+            } else {
+                metered(turn.budget, SAMPLES, search)?
+            };
+
+            samples = None;
+            derived = Some(reduced::without_counters(subject, found));
         }
-        report(vec![derived?], Pace::Usual, draft)
+        report(Vec::from_iter(derived.clone().transpose()?), Pace::Usual, draft)
     })
 }
 

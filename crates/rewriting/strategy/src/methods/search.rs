@@ -15,12 +15,30 @@ use crate::Explored;
 use crate::facts::{Draft, Fact};
 use crate::methods::JointMethod;
 use crate::task::{Exhaustive, Proof, Target};
-use crate::turn::{Attempt, Ending, Turn};
+use crate::tuning::search::GLANCE_WORK;
+use crate::turn::{Attempt, Ending, Turn, require};
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};
 
 pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     Box::new(move |open, draft, turn| resume(problem, open, draft, turn))
+}
+
+/// Searches the smallest instances briefly, in its first turn. It has no other.
+pub(crate) fn glance<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
+    Box::new(move |open, draft, turn| {
+        require(turn.round == 0)?;
+        let mut queries = open.iter().map(|target| problem.query(draft.task(target.id))).collect_vec();
+        turn.budget.bounded(GLANCE_WORK, |budget| {
+            problem.search_sizes(problem.sizes(), &mut queries, usize::MAX, draft, budget)?;
+
+            let mut attempts = Vec::new();
+            for (target, query) in open.iter().zip_eq(queries) {
+                attempts.push(record(target.id, query, problem.sizes(), draft, &Turn { budget, ..*turn }));
+            }
+            Ok(attempts)
+        })
+    })
 }
 
 fn resume(

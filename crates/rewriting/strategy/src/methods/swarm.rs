@@ -59,7 +59,7 @@ fn take_run(
     let goals = open.iter().map(|index| due[*index].goal).collect_vec();
 
     // A run that the end of the turn cut short would be wasted.
-    let granted = &budget.with_work(work.max(1));
+    let granted = &budget.meter(work.max(1));
     let trial = metered(granted, SAMPLES, |budget| swarm.run(&goals, None, budget));
     charge(budget, work.max(1) - granted.work.left());
     let Some(trial) = trial else { return };

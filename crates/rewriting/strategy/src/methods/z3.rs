@@ -7,6 +7,7 @@
 //! a ranking may then assume.
 
 mod program;
+mod share;
 mod worker;
 
 use std::collections::BTreeSet;
@@ -58,7 +59,10 @@ pub(crate) fn with_inference<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p
 
         // Before that, the other provers may still prove an invariant that computes nothing.
         let serves_all = due.iter().any(|target| is_last_resort_due(draft.task(target.id), turn.round));
-        take_turn(problem, due, draft, turn, |worker, class| inferrer.infer(worker, class, serves_all))
+        turn.budget.bounded(share::unused(problem, draft, turn.round), |budget| {
+            let turn = &Turn { budget, ..*turn };
+            take_turn(problem, due, draft, turn, |worker, class| inferrer.infer(worker, class, serves_all))
+        })
     })
 }
 

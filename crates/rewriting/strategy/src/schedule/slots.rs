@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use itertools::Itertools;
 
 use crate::table::{MethodId, Role};
-use crate::tuning::rounds::{FIRST_BUDGET, LAST_ROUND, USUAL_SIZE};
+use crate::tuning::rounds::LAST_ROUND;
 use crate::views::Problem;
 
 /// A round that no run completes.
@@ -17,6 +17,12 @@ pub(super) const MAX_ROUND: usize = 45;
 /// The methods that have a further turn at the start of each round, for the properties of the architecture.
 static EARLY: LazyLock<Vec<MethodId>> = LazyLock::new(|| {
     MethodId::ALL.iter().copied().filter(|method| method.row().role == Role::SetProver).collect()
+});
+
+/// The order of the first round. Many proofs by clauses need far less work than a turn of `search`.
+static CLAUSES_FIRST: LazyLock<Vec<MethodId>> = LazyLock::new(|| {
+    let comes_later = |method: &MethodId| *method == MethodId::Search || *method > MethodId::Clauses;
+    MethodId::ALL.iter().copied().sorted_by_key(comes_later).collect()
 });
 
 /// The order of the last round. Its long searches must not delay a proof.
@@ -51,6 +57,7 @@ impl Slot {
     pub(super) fn method(self) -> MethodId {
         match self.position.checked_sub(EARLY.len()) {
             None => EARLY[self.position],
+            Some(row) if self.round == 0 => CLAUSES_FIRST[row],
             Some(row) if self.round == LAST_ROUND => SEARCHES_LAST[row],
             Some(row) => MethodId::ALL[row],
         }
@@ -85,17 +92,7 @@ impl Allowance {
             }
         }
 
-        // Even an easy proof visits all of the model many times.
-        let system = problem.subject.architecture();
-        let rules: usize = system.rules.iter().map(|rule| 1 + rule.interactions.len()).sum();
-        let transitions: usize = system.types.iter().map(|ty| ty.transitions.len()).sum();
-        let first = FIRST_BUDGET * (rules + transitions).div_ceil(USUAL_SIZE) as u64;
-
-        // Without variables, sets of states nearly always give the proof. One round ahead, they have more work than clauses.
-        let is_ahead = row.role == Role::SetProver && problem.subject.trivial.is_some() && round < LAST_ROUND;
-        // The budget doubles, so `n` rounds add up to `2^n - 1` times the first.
-        let budgets = first.saturating_mul((2 << (round + usize::from(is_ahead))) - 1);
-        row.share.map_or(Allowance::Unlimited, |share| Allowance::Units(budgets.saturating_mul(share)))
+        row.share_up_to(round, problem).map_or(Allowance::Unlimited, Allowance::Units)
     }
 
     pub(super) fn without(self, spent: u64) -> Allowance {

@@ -7,7 +7,7 @@ use super::MethodId;
 use crate::derivation::ProblemKind;
 use crate::facts::Pace;
 use crate::methods::{JointMethod, SingleMethod};
-use crate::tuning::rounds::LAST_ROUND;
+use crate::tuning::rounds::{FIRST_BUDGET, LAST_ROUND, USUAL_SIZE};
 use crate::turn::{Method, Turn};
 use crate::views::Problem;
 use crate::{InvariantChoice, Tuning};
@@ -144,6 +144,27 @@ impl Row {
         round >= self.first_round
             && problem.kinds().iter().all(|kind| self.runs_on.contains(kind))
             && !self.names.iter().any(|name| problem.tuning.skips(name))
+    }
+
+    /// Returns the work that its share gives it in all rounds up to this one, if it has a share.
+    pub(crate) fn share_up_to(&self, round: usize, problem: &Problem<'_>) -> Option<u64> {
+        // Even an easy proof visits all of the model many times.
+        let system = problem.subject.architecture();
+        let rules: usize = system.rules.iter().map(|rule| 1 + rule.interactions.len()).sum();
+        let transitions: usize = system.types.iter().map(|ty| ty.transitions.len()).sum();
+        let first = FIRST_BUDGET * (rules + transitions).div_ceil(USUAL_SIZE) as u64;
+
+        let is_ahead = match self.role {
+            // Without variables, sets of states nearly always give the proof. One round ahead, they have more work than clauses.
+            Role::SetProver => problem.subject.trivial.is_some() && round < LAST_ROUND,
+            // A user who gives a time limit expects a long proof, and it is the fallbacks that find those.
+            Role::Fallback => problem.tuning.uses_all_time,
+            _ => false,
+        };
+
+        // The budget doubles, so `n` rounds add up to `2^n - 1` times the first.
+        let budgets = first.saturating_mul((2 << (round + usize::from(is_ahead))) - 1);
+        Some(budgets.saturating_mul(self.share?))
     }
 
     /// Whether the method applies to an open property with this meaning.

@@ -86,6 +86,20 @@ pub(crate) fn candidates(protocol: &Protocol) -> BTreeSet<VariableId> {
 /// # Errors
 /// The budget is exhausted.
 pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Stop> {
+    equations_from(subject, &mut no_samples(subject), budget)
+}
+
+/// Returns the samples with which the search for equations begins.
+pub(crate) fn no_samples(subject: Subject<'_>) -> Samples<'_> {
+    Samples::new(subject.protocol, subject.signature(subject.goals))
+}
+
+/// Like [`equations`], but goes on with the `samples` of a call that has run out of work.
+pub(crate) fn equations_from(
+    subject: Subject<'_>,
+    samples: &mut Samples<'_>,
+    budget: &Budget,
+) -> Result<Equations, Stop> {
     let protocol = subject.protocol;
     let all = candidates(protocol);
     let mut open = all.clone();
@@ -113,9 +127,8 @@ pub fn equations(subject: Subject<'_>, budget: &Budget) -> Result<Equations, Sto
         return Ok(equations);
     }
 
-    let mut samples = Samples::new(protocol, subject.signature(subject.goals));
     samples.complete(budget)?;
-    let mut local = over_neighbors(protocol, &samples, budget)?;
+    let mut local = over_neighbors(protocol, samples, budget)?;
     let samples = samples.graphs(budget)?;
     for &counter in &open {
         let guessed = match local.remove(&counter) {

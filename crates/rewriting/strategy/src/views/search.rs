@@ -30,6 +30,7 @@ use crate::facts::Draft;
 use crate::table::MethodId;
 use crate::task::{Target, Task};
 use crate::tuning::novelty::LEVELS;
+use crate::tuning::search::{SHORTENING_PARTS, SHORTENING_WORK};
 use crate::turn::Ending;
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};
@@ -44,9 +45,6 @@ const IC3_WORK_PER_STATE: u64 = 100;
 
 /// The result of the search of one instance.
 pub(crate) type Searched = Result<Status<(), Violated, ()>, Ending>;
-
-/// The default work of each exhaustive search for a shorter counterexample. That is about a turn of `search`.
-const SHORTENING_WORK: u64 = 1_500;
 
 /// The number of steps beyond which such a search would hardly get far enough.
 const MAX_SHORTENED_STEPS: usize = 2_000;
@@ -271,7 +269,9 @@ impl<'s> Problem<'s> {
         }
 
         // The verdict is known, so these searches have an allowance of their own.
-        let work = if self.tuning.sweep_states.is_some() { u64::MAX } else { SHORTENING_WORK };
+        let [least, most] = SHORTENING_WORK;
+        let proportional = (draft.task(id).work() / SHORTENING_PARTS).clamp(least, most);
+        let work = if self.tuning.sweep_states.is_some() { u64::MAX } else { proportional };
         let size = best.net.tree().size();
         if self.sizes().contains(&size) {
             let mut queries = [query.clone()];

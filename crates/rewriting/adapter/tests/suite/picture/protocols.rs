@@ -188,7 +188,10 @@ fn long_labels_become_notes() {
 fn the_witnesses_of_an_invariant_are_framed() {
     let model = case("abp", 3);
     let mut trace = walk(&*model, 2);
-    trace.witnesses = vec![paramcheck_interface::Witness::named("r", paramcheck_interface::Value::Text("Relay#1".to_owned()))];
+    trace.witnesses = vec![paramcheck_interface::Witness::named(
+        "r",
+        paramcheck_interface::Value::Text("Relay#1".to_owned()),
+    )];
     let state =
         try_draw(&*model, "architecture", &About { trace: Some(&trace), ..About::default() }).unwrap();
     for text in [state, chart(&trace)] {

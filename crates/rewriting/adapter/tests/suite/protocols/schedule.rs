@@ -201,6 +201,40 @@ fn a_counterexample_to_induction_comes_early_and_survives_an_interrupt() {
 }
 
 #[test]
+fn the_last_verdict_waits_for_a_warning_only_if_it_has_to_carry_it() {
+    let mut model = load(&source(
+        "component P { var on: bool = false; var done: bool = false; } system many P;
+        action rest(p: P) { p.on := false; } action finish(p: P) when p.on { p.done := true; }
+        invariant safe = forall p in P: !p.done;",
+    ));
+    let mut properties = paramcheck_driver::select(&mut *model, &[]).properties;
+    properties.retain(|id| paramcheck_driver::property(&*model, *id).unwrap().name == "safe");
+
+    for (shows_late_warnings, expected) in [(false, ["W1104", "verdict"]), (true, ["verdict", "W1104"])] {
+        let mut order = Vec::new();
+        let events = &mut |event: CheckEvent<'_>| match event {
+            CheckEvent::Verdict(_, result) => {
+                order.extend(result.warnings.iter().map(|warning| warning.code.id));
+                order.push("verdict");
+            }
+            CheckEvent::Warning(warning) => order.push(warning.code.id),
+            _ => {}
+        };
+        let options = Options { shows_late_warnings, ..Options::default() };
+        paramcheck_driver::check(
+            &*model,
+            &properties,
+            &Plan::default(),
+            &options,
+            &Budget::unlimited(),
+            events,
+        )
+        .unwrap();
+        assert_eq!(order, expected);
+    }
+}
+
+#[test]
 fn a_finite_family_is_searched_to_its_end_but_a_certificate_is_preferred() {
     let mut model = load(&source(
         "component P { states a, b; init a; a -> b; b -> a; } var on: bool = false;

@@ -123,8 +123,11 @@ impl<'a> Family<'a> {
         let defaults = system.default_bounds(Population::Of(&components));
 
         // Each size begins with small numbers again, or the two together would soon be out of reach.
-        let extra =
-            if self.growing.is_empty() { level } else { level % LEVELS_PER_SIZE + (level / LEVELS_PER_SIZE + 1).ilog2() as usize };
+        let extra = if self.growing.is_empty() {
+            level
+        } else {
+            level % LEVELS_PER_SIZE + (level / LEVELS_PER_SIZE + 1).ilog2() as usize
+        };
 
         let mut small = Vec::new();
         let mut wide = Vec::new();

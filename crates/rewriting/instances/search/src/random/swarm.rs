@@ -4,16 +4,18 @@
 //! 2 and the constants, rounded up to powers of 2. Each scale gets the same work, and determines the sizes and the length of its runs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher;
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_base::random::Random;
-use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, Initial, Type};
+use paramcheck_rewriting_protocol::model::{ActionId, Domain, Expr, ExprKind, Initial, Type};
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Interpreter, OPERATIONS_PER_CHECK};
 use paramcheck_rewriting_rules::bounds::{BoundedType, MAX_BOUND, Population};
 use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_unfolding::net::Net;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::detector::Detector;
 use super::family::{Family, lay_out, representation};
@@ -39,6 +41,9 @@ const UNBOUNDED_ODDS: u64 = 4;
 /// The number of runs after which a scale leaves its work to the others. Further ones rarely find anything.
 const ENOUGH_RUNS: usize = 250;
 
+/// The same for a [brief](Swarm::brief) search, if these runs in a row have reached only known states.
+const STALE_RUNS: usize = 6;
+
 /// The least length of a run, for each component and each unit of its scale.
 const STEPS_PER_UNIT: usize = 8;
 
@@ -55,6 +60,14 @@ struct Scale {
     /// The work of its runs so far, in budget checks.
     work: u64,
     runs: usize,
+    /// The number of its latest runs that have reached no new state.
+    stale_runs: usize,
+}
+
+impl Scale {
+    fn has_enough_runs(&self) -> bool {
+        self.runs >= ENOUGH_RUNS || self.stale_runs >= STALE_RUNS
+    }
 }
 
 /// The extent of some random runs.
@@ -88,6 +101,8 @@ pub struct Trial {
     pub faulty: Option<RewritingTree>,
     /// The extent of the run.
     pub coverage: Coverage,
+    /// The actions that it has taken.
+    pub actions: BTreeSet<ActionId>,
 }
 
 /// The state of the random search of one model. The same seed and limits give the same runs on every machine.
@@ -95,6 +110,8 @@ pub struct Swarm<'a> {
     family: Family<'a>,
     scales: BTreeMap<usize, Scale>,
     random: Random,
+    /// The hashes of the states that the runs have reached, if the search is brief.
+    reached: Option<FxHashSet<u64>>,
 }
 
 impl<'a> Swarm<'a> {
@@ -107,7 +124,12 @@ impl<'a> Swarm<'a> {
 
         // Hashing keeps the runs of neighboring seeds apart.
         let random = Random::new(Random::new(seed).number());
-        Some(Swarm { family: Family::new(subject)?, scales, random })
+        Some(Swarm { family: Family::new(subject)?, scales, random, reached: None })
+    }
+
+    /// Like [`Swarm::new`], for a search on which no verdict depends. It has enough runs once they reach no new state.
+    pub fn brief(subject: Subject<'a>) -> Option<Self> {
+        Some(Swarm { reached: Some(FxHashSet::default()), ..Swarm::new(subject, 0)? })
     }
 
     /// Returns the sum of the scales, which is a measure of the work that covers them.
@@ -117,7 +139,7 @@ impl<'a> Swarm<'a> {
 
     /// Whether each scale has had as many runs as a check without a time limit affords.
     pub fn has_enough_runs(&self) -> bool {
-        self.scales.values().all(|scale| scale.runs >= ENOUGH_RUNS)
+        self.scales.values().all(Scale::has_enough_runs)
     }
 
     /// Takes one run, and tests the `goals` on it. The steps take up to half of the work of `budget`, which must have a limit.
@@ -126,7 +148,7 @@ impl<'a> Swarm<'a> {
         let scale = *self
             .scales
             .iter()
-            .min_by_key(|(_, scale)| (scale.runs / ENOUGH_RUNS, scale.work))
+            .min_by_key(|(_, scale)| (scale.stale_runs >= STALE_RUNS, scale.runs / ENOUGH_RUNS, scale.work))
             .expect("2 is a scale")
             .0;
         let granted = budget.work.left();
@@ -225,8 +247,17 @@ impl<'a> Swarm<'a> {
             }
         }
 
+        if let Some(reached) = &mut self.reached {
+            let known = reached.len();
+            let instance_hash = FxBuildHasher.hash_one(net.tree());
+            reached.extend(trail.state_hashes().into_iter().map(|hash| hash ^ instance_hash));
+            let scale = self.scales.get_mut(&scale).expect("the run has this scale");
+            scale.stale_runs = if reached.len() > known { 0 } else { scale.stale_runs + 1 };
+        }
+
+        let actions = trail.moves().iter().filter_map(|taken| taken.origin.action()).collect();
         let faulty = outcome.is_faulty.then(|| net.tree().clone());
-        Some(Trial { violated, faulty, coverage: Coverage { runs: 1, counts, steps: trail.len() } })
+        Some(Trial { violated, faulty, actions, coverage: Coverage { runs: 1, counts, steps: trail.len() } })
     }
 }
 

@@ -1,9 +1,13 @@
 //! A finite run that stores only what each step changes. A [`Counterexample`] has a whole state for each step, which
 //! would dominate the cost of a random run with many components.
 
+use std::hash::BuildHasher;
+
+use paramcheck_base::random::Random;
 use paramcheck_rewriting_protocol::instance::{Participant, SlotId, State};
 use paramcheck_rewriting_protocol::model::PortTransitionId;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
+use rustc_hash::FxBuildHasher;
 
 use crate::safety::Counterexample;
 
@@ -80,6 +84,23 @@ impl Trail {
             changes,
         });
         self.last = target;
+    }
+
+    /// Returns a hash of each state. It is a sum over the slots, so a step costs only its changes.
+    pub(crate) fn state_hashes(&self) -> Vec<u64> {
+        let hash_of = |slot: SlotId, value: i64| Random::new(FxBuildHasher.hash_one((slot, value))).number();
+        let mut state = self.initial().clone();
+        let mut hash = state.enumerate().fold(0, |hash, (slot, value)| hash ^ hash_of(slot, *value));
+
+        let mut hashes = vec![hash];
+        for taken in self.moves() {
+            for &(slot, value) in &taken.changes {
+                hash ^= hash_of(slot, state[slot]) ^ hash_of(slot, value);
+                state[slot] = value;
+            }
+            hashes.push(hash);
+        }
+        hashes
     }
 
     /// Returns the state after `length` steps.

@@ -16,6 +16,7 @@ use paramcheck_rewriting_smt::{
 use paramcheck_rewriting_unfolding::unfold::unfold;
 
 use super::program::Z3;
+use super::share;
 use crate::facts::{Draft, Fact, Request};
 use crate::task::{Obstacle, Proof, SmtGap, Task};
 use crate::turn::Ending;
@@ -322,13 +323,18 @@ impl<'w, 's> Worker<'w, 's> {
                     &[],
                     &self.budget.with_work(u64::MAX),
                 )?;
-                none.insert(Z3::start(self.problem.tuning, self.budget).map_err(declined)?)
+                let allowance = share::allowance(self.problem, self.draft);
+                none.insert(Z3::start(self.problem.tuning, allowance, self.budget).map_err(declined)?)
             }
         };
 
         let before = solver.work();
-        let result = translating(self.budget, SAMPLES, |budget| task(solver, budget));
-        charge(self.budget, solver.work() - before);
+        let meter = self.budget.meter(u64::MAX);
+        let result = translating(&meter, SAMPLES, |budget| task(solver, budget));
+
+        let work = (u64::MAX - meter.work.left()).saturating_add(solver.work() - before);
+        charge(self.budget, work);
+        self.draft.add(Fact::SmtWork(work));
         if let Some(version) = solver.version.borrow().clone() {
             self.draft.add(Fact::SmtVersion(version));
         }

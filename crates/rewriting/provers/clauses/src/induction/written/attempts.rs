@@ -242,7 +242,13 @@ impl Attempts<'_, '_> {
             _ => true,
         });
 
-        for least in least::for_error(search, case, search.properties[*property].goal.is_deadlock) {
+        let premises: Vec<Inference> = given.iter().map(|premise| premise.inference.clone()).collect();
+        let elements = least::for_error(search, case, search.properties[*property].goal.is_deadlock);
+        for (position, least) in elements.into_iter().enumerate() {
+            if self.claims.least_failures.get(&(task, position)) == Some(&premises) {
+                continue;
+            }
+
             let principle = least::premise(search, least);
             let mut instantiator =
                 Instantiator::new(&obligation, &given, &self.claims.arithmetic, &search.effort)?;
@@ -252,6 +258,7 @@ impl Attempts<'_, '_> {
                 self.claims.record(task, refutation);
                 return Ok(Ended::Settled);
             }
+            self.claims.least_failures.insert((task, position), premises.clone());
         }
         Ok(Ended::Undecided)
     }
