@@ -56,8 +56,8 @@ impl Request<'_> {
         if let Some(selection) = self.selection(&subject, &file)? {
             let family = subject.family("selecting instances")?;
             let system = family.select(&selection, None, &supervisor::budget())?;
-            has_others =
-                family.instances(&selection, 2, &supervisor::budget()).is_ok_and(|all| all.listed.len() > 1);
+            let instances = family.instances(&selection, 2, &supervisor::budget());
+            has_others = !instances.is_ok_and(|all| all.listed.len() <= 1);
             whole = Some(std::mem::replace(&mut subject.model, system));
         }
         let family =

@@ -338,7 +338,7 @@ impl<'a> Observer<'a> {
             }
             labelings.push(labeling);
         }
-        Some(Observation { steps, expanded: without_misses(expanded), last_firing, labelings })
+        Some(Observation { steps, expanded, last_firing, labelings })
     }
 }
 
@@ -352,11 +352,6 @@ impl View<'_> {
             let target = step.target.cloned();
             steps.push(LabeledStep { target, atoms: step.atoms.to_vec(), units: step.units.to_vec() });
         });
-        Labeling { letter, steps, expanded: without_misses(expanded), goals_agree: true }
+        Labeling { letter, steps, expanded, goals_agree: true }
     }
-}
-
-/// Omits the work for the misses of the cache, which is all that it may change.
-fn without_misses(expanded: Expanded) -> Expanded {
-    Expanded { extra_work: 0, ..expanded }
 }

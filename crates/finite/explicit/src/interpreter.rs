@@ -86,6 +86,8 @@ pub struct Interpreter {
     pub sorts: IndexVec<SortId, SortSlots>,
     /// The budget for commands with many choices.
     pub budget: Budget,
+    /// Whether a miss of the cache counts as work. That work is the same in every run only if one thread fills the cache.
+    pub counts_misses: bool,
     /// The commands in the form in which they run.
     compiled: Vec<Compiled>,
     cubes: Cubes,
@@ -175,6 +177,7 @@ impl Interpreter {
             initial: Vec::new(),
             sorts,
             budget: budget.clone(),
+            counts_misses: false,
             compiled: Vec::new(),
             cubes: Cubes::default(),
             is_sorted: program.slots.iter().map(|values| values.sort().is_some()).collect(),

@@ -145,11 +145,13 @@ impl Results<'_> {
     }
 
     /// Reports the verdicts that are due. A result that a limit has caused would be taken for an interim one, so it
-    /// stays.
+    /// stays. So does an unknown result that a fallback may still replace.
     fn show(&mut self, report: &mut dyn FnMut(PropertyId, CheckResult)) {
+        let has_fallback = || fallbacks::searchable_size(self.request).is_some();
         for entry in self.entries.iter_mut().filter(|entry| entry.is_due) {
             if let Stage::Concluded(result) = &entry.stage
                 && result.stop().is_none()
+                && !(result.verdict() == Verdict::Unknown && has_fallback())
             {
                 report(entry.id, result.clone());
                 entry.is_due = false;

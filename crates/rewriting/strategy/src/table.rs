@@ -187,10 +187,11 @@ table! {
         start: Joint(slices::start),
     },
 
-    /// Derives the model without its assumptions on sizes, and the model without `init`.
+    /// Derives the model without its assumptions on sizes, and the model without `init`. There is no lag if these conditions
+    /// exclude small instances.
     WithoutConditions => Row {
         names: &["relaxed"],
-        role: Role::Prover, properties: Properties::All, share: None, first_round: LAST_ROUND, lag: Lag::None,
+        role: Role::Prover, properties: Properties::All, share: None, first_round: LAST_ROUND, lag: Lag::Always(2),
         runs_on: &[Model, Generalized],
         parts: &[],
         start: Joint(derived::without_conditions),

@@ -1,6 +1,7 @@
 //! Reads a log: an ITF document, or a sequence of its states, usually one on each line.
 //!
-//! The first state is the initial one if it has no action, or the index 0, or if it belongs to a document.
+//! The first state is the initial one if it has neither an action nor arguments. If it has the index 0 or belongs to a
+//! document, it may also have arguments, and an action with a name like `init`.
 
 use paramcheck_interface::{Field, Log, LogEntry, Settings, Value};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -87,7 +88,7 @@ pub fn read(text: &str) -> Result<LogFile, Diagnostic> {
         // A logger may count its steps from 0, and must not lose the first.
         let is_initial = match entry.action.as_deref() {
             None => is_document || has_first_index || entry.arguments.is_empty(),
-            Some(action) => action == "init" && (is_document || has_first_index),
+            Some(action) => is_init(action) && (is_document || has_first_index),
         };
         if position == 0 && is_initial {
             file.log.initial = entry.state;
@@ -98,6 +99,11 @@ pub fn read(text: &str) -> Result<LogFile, Diagnostic> {
         }
     }
     Ok(file)
+}
+
+/// Whether an action has the usual name of an initializer, as `init`, `Init` and `q::init` do.
+fn is_init(action: &str) -> bool {
+    action.rsplit("::").next().is_some_and(|name| name.eq_ignore_ascii_case("init"))
 }
 
 fn entry(mut object: Map<String, Json>) -> Result<LogEntry, String> {

@@ -71,16 +71,15 @@ impl Value {
 
     /// Lists the parts of the value that have no parts themselves, such as `Cache#1` and `2` for `[{to: Cache#1, term: 2}]`.
     pub fn scalars(&self) -> Vec<Value> {
-        let fields = self.as_record().or_else(|| Some(self.as_variant()?.1));
-        if let Some(fields) = fields.filter(|fields| !fields.is_empty()) {
-            return fields.iter().flat_map(|field| field.value.scalars()).collect();
-        }
-        if let Some(members) = self.as_set().or_else(|| self.as_sequence()) {
-            return members.iter().flat_map(Value::scalars).collect();
-        }
         match self {
+            Value::Bool(_) | Value::Int(_) | Value::Symbol(_) => vec![self.clone()],
+            Value::Text(text) => scalars_in(text),
             Value::Optional(content) => content.iter().flat_map(|content| content.scalars()).collect(),
-            scalar => vec![scalar.clone()],
+            Value::Variant(_, fields) if fields.is_empty() => vec![self.clone()],
+            Value::Record(fields) | Value::Variant(_, fields) => {
+                fields.iter().flat_map(|field| field.value.scalars()).collect()
+            }
+            Value::Set(parts) | Value::Sequence(parts) => parts.iter().flat_map(Value::scalars).collect(),
         }
     }
 
@@ -134,6 +133,21 @@ fn fields_in(text: &str) -> Option<Arc<[Field]>> {
         fields.push(Field::new(name, Value::Text(value.to_owned())));
     }
     Some(fields.into())
+}
+
+/// Splits the text of a value at its punctuation. It does not recurse, since a file may nest brackets to any depth.
+fn scalars_in(text: &str) -> Vec<Value> {
+    let mut scalars = Vec::new();
+    // The name of a variant is followed by a brace, and that of a field by a colon.
+    for piece in
+        text.split_inclusive(['{', '}', '[', ']', ',', ':']).filter(|piece| !piece.ends_with(['{', ':']))
+    {
+        let scalar = piece.trim_end_matches(['}', '[', ']', ',']).trim();
+        if !scalar.is_empty() {
+            scalars.push(Value::Text(scalar.to_owned()));
+        }
+    }
+    scalars
 }
 
 fn values_in(list: &str) -> Arc<[Value]> {
@@ -191,9 +205,15 @@ mod tests {
 
     #[test]
     fn a_value_has_the_scalars_of_its_text() {
-        for form in [messages(), text(&messages().to_string())] {
-            let scalars: Vec<String> = form.scalars().iter().map(Value::to_string).collect();
-            assert_eq!(scalars, ["Node#1", "2", "stop"], "{form:?}");
+        let record = Value::Record([Field::new("to", text("Node#1")), Field::new("n", Value::Int(2))].into());
+        for (value, expected) in
+            [(messages(), &["Node#1", "2", "stop"][..]), (Value::Set([record].into()), &["Node#1", "2"])]
+        {
+            for form in [text(&value.to_string()), value] {
+                let scalars: Vec<String> = form.scalars().iter().map(Value::to_string).collect();
+                assert_eq!(scalars, expected, "{form:?}");
+            }
         }
+        assert_eq!(text(&format!("{}7{}", "[".repeat(100_000), "]".repeat(100_000))).scalars(), [text("7")]);
     }
 }

@@ -10,8 +10,8 @@
 //! - A run that a hit could not repeat exactly drops its log, and is not cached. This includes a run that charges the
 //!   budget, so an exhausted budget ends an evaluation at the same point with and without the cache.
 //!
-//! All threads share the trees. Their contents depend on the order of the states, but no step does. A miss counts as work,
-//! so a search with a limit on work must have one thread to end at the same state every time.
+//! All threads share the trees. Their contents depend on the order of the states, but no step does. So a miss
+//! [counts as work](Interpreter::counts_misses) only in a search on one thread.
 
 mod condition;
 #[cfg(test)]
@@ -150,7 +150,7 @@ impl<'a> Visit<'a> {
     /// Returns the work for the commands that had to be interpreted.
     #[inline]
     pub(super) fn extra_work(&self) -> usize {
-        self.misses * MISS_WORK
+        if self.system.counts_misses { self.misses * MISS_WORK } else { 0 }
     }
 
     /// Returns the packed state.

@@ -30,7 +30,7 @@ const MAX_STATES: usize = 100_000;
 const ENGINE_SHARE: f64 = 0.9;
 
 /// Returns the largest size of the model, if [`or_searched`] applies to it.
-fn searchable_size(Request { model, options, .. }: Request<'_>) -> Option<usize> {
+pub(crate) fn searchable_size(Request { model, options, .. }: Request<'_>) -> Option<usize> {
     let applies = model.selected.is_none() && options.skip.is_none() && model.protocol.has_value_sorts();
     applies.then(|| largest_size(&model.core.system.without_bounds())).flatten()
 }

@@ -395,7 +395,10 @@ impl<'a> Subject<'a> {
             Err(reason) => return Ok(Err(not_built(reason))),
         };
         match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
-            Ok(system) => Ok(Ok(Prepared { instance, system })),
+            Ok(mut system) => {
+                system.interpreter.counts_misses = limits.threads == 1;
+                Ok(Ok(Prepared { instance, system }))
+            }
             Err(reason) => limit_of(reason, &instance, limits).map(Err),
         }
     }

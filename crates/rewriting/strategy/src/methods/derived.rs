@@ -11,10 +11,11 @@ use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_certificate::relaxation::Relaxation;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_search::random::family::Family;
 
 use super::{JointMethod, is_last_resort_due};
 use crate::derivation::{Derivation, reduced};
-use crate::facts::{Draft, Fact, Pace};
+use crate::facts::{Draft, Fact, Facts, Pace};
 use crate::table::MethodId;
 use crate::turn::{Attempt, Ending, Turn, require};
 use crate::views::Problem;
@@ -23,6 +24,9 @@ use crate::work::{SAMPLES, metered, translating};
 
 /// The number of times that the provers may start again with more lemmas from Z3.
 const MAX_VERSIONS: usize = 3;
+
+/// The number of components of each type up to which the provers sample instances.
+const MAX_SAMPLED_COUNT: usize = 3;
 
 /// Ends a turn by reporting its `derivations`.
 fn report(
@@ -71,8 +75,17 @@ pub(crate) fn without_large_numbers<'p, 's>(problem: &'p Problem<'s>) -> JointMe
 pub(crate) fn without_conditions<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     Box::new(move |_, draft, _| {
         let derivations = problem.relaxations().iter().filter(|it| !omits_only_large_numbers(it));
-        report(derivations.cloned().collect(), Pace::Usual, draft)
+        let pace = if has_small_instances(problem, draft) { Pace::Usual } else { Pace::Urgent };
+        report(derivations.cloned().collect(), pace, draft)
     })
+}
+
+/// Whether the conditions leave the provers their usual samples. Without them, the provers would then mostly fail again.
+fn has_small_instances(problem: &Problem<'_>, known: &Facts<'_>) -> bool {
+    let is_small = |family: Family<'_>| family.least_counts.iter().all(|count| *count <= MAX_SAMPLED_COUNT);
+    !known.lacks_start()
+        && known.seen().starts.vacuous.is_empty()
+        && Family::new(problem.subject).is_some_and(is_small)
 }
 
 fn omits_only_large_numbers(derivation: &Derivation) -> bool {

@@ -235,6 +235,23 @@ fn the_last_verdict_waits_for_a_warning_only_if_it_has_to_carry_it() {
 }
 
 #[test]
+fn an_early_result_does_not_skip_the_search_within_bounds() {
+    // No prover shows that `a` never is 7, so the proof of `safe` is left with an open `fault`.
+    let mut model = load(&source(
+        "component P { var a: nat = 1; var b: nat = 1; var k: nat = 0; var x: 0..1 = 0; var ok: bool = true; }
+        system P; action grow(p: P) when p.k < 2 { p.k += 1; p.a += p.b; p.b := p.a; }
+        action fail(p: P) when p.a == 7 { p.x += 1; } action keep(p: P) { p.ok := p.ok; }
+        invariant safe = forall p in P: p.ok;",
+    ));
+    let mut properties = paramcheck_driver::select(&mut *model, &[]).properties;
+    properties.retain(|id| paramcheck_driver::property(&*model, *id).unwrap().name == "safe");
+
+    let options = Options { shows_late_warnings: true, ..Options::default() };
+    let results = check_truth(&*model, &properties, &options, &Budget::unlimited()).unwrap();
+    assert_eq!(results[0].verdict(), Verdict::Proved);
+}
+
+#[test]
 fn a_finite_family_is_searched_to_its_end_but_a_certificate_is_preferred() {
     let mut model = load(&source(
         "component P { states a, b; init a; a -> b; b -> a; } var on: bool = false;
