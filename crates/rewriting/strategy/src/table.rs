@@ -80,7 +80,7 @@ macro_rules! table {
 
 // A method begins in a later round if most properties are decided without it.
 table! {
-    /// Searches the smallest instances for a few units of work, and only in the first round.
+    /// Searches the smallest instances briefly, and only in the first round. It takes longer if `init` may leave one without an initial state.
     Glance => Row {
         names: &["search"],
         role: Role::Search, properties: Properties::Safety, share: None, first_round: 0, lag: Lag::None,
@@ -248,7 +248,7 @@ table! {
 
     /// Searches instances with two or three components of a type, and those in which a prover could not exclude a violation.
     /// It expands the states with a new combination of values first, and resumes each search in its next turn. It uses only a
-    /// third of its share, but all of it from round 4 on if an invariant has a counterexample to induction.
+    /// third of its share. If an invariant has a counterexample to induction, it uses half, and from round 4 on all of it.
     Novelty => Row {
         names: &["swarm", "swarm/exhaustive", "swarm/novelty"],
         role: Role::Search, properties: Properties::Safety, share: Some(15), first_round: 2, lag: Lag::None,

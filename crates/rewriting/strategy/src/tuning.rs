@@ -37,6 +37,8 @@ pub(crate) mod search {
     /// Its work before any prover has had a turn. It finds the bugs of the smallest instances, and delays a proof of five
     /// units only a little.
     pub(crate) const GLANCE_WORK: u64 = 8;
+    /// The same if `init` may leave an instance without an initial state.
+    pub(crate) const LONG_GLANCE_WORK: u64 = 96;
     /// The least and the greatest work of an exhaustive search for a shorter counterexample.
     pub(crate) const SHORTENING_WORK: [u64; 2] = [150, 1_500];
     /// Between these, it gets one of this many parts of the work that has found the counterexample.
@@ -76,8 +78,10 @@ pub(crate) mod novelty {
     pub(crate) const LEVEL_FACTOR: u64 = 3;
     /// The searches use one of this many parts of their share, unless an invariant has a counterexample to induction.
     pub(crate) const USUAL_PARTS: u64 = 3;
-    /// The first round in which that makes a difference. Most proofs that need lemmas are found until then.
+    /// If one has, they use all of it from this round on. Most proofs that need lemmas are found until then.
     pub(crate) const FULL_ROUND: usize = 4;
+    /// Before that round, they then use one of this many parts.
+    pub(crate) const EARLY_PARTS: u64 = 2;
     /// The number of levels. The last has 34 components of a type, which only a model with few states gets to.
     pub(crate) const LEVELS: u32 = 96;
     /// The level of the instances in which a prover could not exclude a violation.

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_certificate::premise::every_instance_starts;
 use paramcheck_rewriting_search::enumeration::Enumeration;
 use paramcheck_rewriting_search::subject::Invalid;
 use paramcheck_rewriting_search::sweep::{Query, Totals};
@@ -15,7 +16,7 @@ use crate::Explored;
 use crate::facts::{Draft, Fact};
 use crate::methods::JointMethod;
 use crate::task::{Exhaustive, Proof, Target};
-use crate::tuning::search::GLANCE_WORK;
+use crate::tuning::search::{GLANCE_WORK, LONG_GLANCE_WORK};
 use crate::turn::{Attempt, Ending, Turn, require};
 use crate::views::Problem;
 use crate::work::{INSTANCES, metered};
@@ -29,7 +30,11 @@ pub(crate) fn glance<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     Box::new(move |open, draft, turn| {
         require(turn.round == 0)?;
         let mut queries = open.iter().map(|target| problem.query(draft.task(target.id))).collect_vec();
-        turn.budget.bounded(GLANCE_WORK, |budget| {
+
+        // A proof says nothing about an instance without an initial state, and it is the search that finds such instances.
+        let work =
+            if every_instance_starts(problem.subject.protocol) { GLANCE_WORK } else { LONG_GLANCE_WORK };
+        turn.budget.bounded(work, |budget| {
             problem.search_sizes(problem.sizes(), &mut queries, usize::MAX, draft, budget)?;
 
             let mut attempts = Vec::new();

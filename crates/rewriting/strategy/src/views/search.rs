@@ -14,7 +14,7 @@ use paramcheck_rewriting_rules::tree::RewritingTree;
 use paramcheck_rewriting_search::encoded::{Finder, Violated, Wanted};
 use paramcheck_rewriting_search::enumeration::Enumeration;
 use paramcheck_rewriting_search::fairness::strongest;
-use paramcheck_rewriting_search::random::family::{Family, LEVELS_PER_SIZE};
+use paramcheck_rewriting_search::random::family::Family;
 use paramcheck_rewriting_search::random::shrink;
 use paramcheck_rewriting_search::safety::not_built;
 use paramcheck_rewriting_search::sizes::{
@@ -237,8 +237,8 @@ impl<'s> Problem<'s> {
         let random = &mut Random::new(self.tuning.seed);
         let counted = types_with_thresholds(self.subject.protocol);
         let mut first = None;
-        // No search gets to the last of these levels, so a model that grows always has an open instance.
-        for tree in (0..LEVELS as usize + LEVELS_PER_SIZE).flat_map(|level| family.telling(level, random)) {
+        // No search gets to the last level, so a model that grows always has an open instance.
+        for tree in (0..LEVELS).chain([2 * LEVELS]).flat_map(|level| family.telling(level as usize, random)) {
             let bounds = system.capped(system.beyond_constants(system.bounds(&tree)));
             let tree = system.rebounded(&tree, &bounds);
             if is_open(&tree) {

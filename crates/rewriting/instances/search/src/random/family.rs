@@ -24,9 +24,6 @@ const MAX_LAYOUT_CHECKS: u64 = 20_000;
 const NODES_PER_CHECK: usize = 100;
 const SLOTS_PER_CHECK: usize = 400;
 
-/// The number of levels of [`Family::telling`] after which its instances have one more component.
-pub const LEVELS_PER_SIZE: usize = 3;
-
 /// The instances of a model.
 pub struct Family<'a> {
     /// The model.
@@ -95,17 +92,17 @@ impl<'a> Family<'a> {
         };
 
         let mut trees = Vec::new();
-        for counts in each_raised(3 + level / LEVELS_PER_SIZE, &self.least_counts) {
+        for counts in each_raised(3 + level / 3, &self.least_counts) {
             trees.extend(self.with_numbers(&counts, level, random));
         }
 
         // Without a type that grows, there is nothing else for the first level.
         let earlier = if self.growing.is_empty() { Some(level) } else { level.checked_sub(1) };
         if let Some(earlier) = earlier {
-            let few = 2 + earlier / LEVELS_PER_SIZE;
+            let few = 2 + earlier / 3;
             let balanced = raised(&self.growing, few, &self.least_counts);
             let mut all_counts = each_raised(few, &self.least_counts);
-            if earlier % LEVELS_PER_SIZE > 0 {
+            if earlier % 3 > 0 {
                 all_counts.extend(each_raised(few + 1, &balanced));
             }
             for counts in all_counts.into_iter().chain([balanced]) {
@@ -123,11 +120,8 @@ impl<'a> Family<'a> {
         let defaults = system.default_bounds(Population::Of(&components));
 
         // Each size begins with small numbers again, or the two together would soon be out of reach.
-        let extra = if self.growing.is_empty() {
-            level
-        } else {
-            level % LEVELS_PER_SIZE + (level / LEVELS_PER_SIZE + 1).ilog2() as usize
-        };
+        let extra =
+            if self.growing.is_empty() { level } else { level % 3 + (level / 3 + 1).ilog2() as usize };
 
         let mut small = Vec::new();
         let mut wide = Vec::new();
