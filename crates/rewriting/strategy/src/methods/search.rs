@@ -36,6 +36,7 @@ pub(crate) fn glance<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
             if every_instance_starts(problem.subject.protocol) { GLANCE_WORK } else { LONG_GLANCE_WORK };
         turn.budget.bounded(work, |budget| {
             problem.search_sizes(problem.sizes(), &mut queries, usize::MAX, draft, budget)?;
+            problem.seek_start(draft, turn.budget);
 
             let mut attempts = Vec::new();
             for (target, query) in open.iter().zip_eq(queries) {

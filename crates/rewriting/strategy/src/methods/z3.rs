@@ -146,7 +146,9 @@ impl<'s> Inferrer<'_, 's> {
         // The laws over neighbors are cheap, and beyond the other provers. So no property waits for them.
         let has_links = !self.problem.subject.protocol.architecture.links.is_empty();
         let needs_laws = tries_laws && has_links && !purpose.request.wanted.is_empty();
-        if (purpose.served.is_empty() && !needs_laws) || self.finished.contains(&purpose) {
+        // The laws may have taken the whole last turn, and the proof with them is still to come.
+        let is_paused = self.paused.as_ref().is_some_and(|search| search.purpose == purpose);
+        if (purpose.served.is_empty() && !needs_laws && !is_paused) || self.finished.contains(&purpose) {
             return Ok(());
         }
 
