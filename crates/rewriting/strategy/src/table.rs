@@ -248,7 +248,7 @@ table! {
 
     /// Searches instances with two or three components of a type, and those in which a prover could not exclude a violation.
     /// It expands the states with a new combination of values first, and resumes each search in its next turn. It uses only a
-    /// third of its share. If an invariant has a counterexample to induction, it uses half, and from round 4 on all of it.
+    /// third of its share unless an invariant has a counterexample to induction.
     Novelty => Row {
         names: &["swarm", "swarm/exhaustive", "swarm/novelty"],
         role: Role::Search, properties: Properties::Safety, share: Some(15), first_round: 2, lag: Lag::None,

@@ -78,10 +78,6 @@ pub(crate) mod novelty {
     pub(crate) const LEVEL_FACTOR: u64 = 3;
     /// The searches use one of this many parts of their share, unless an invariant has a counterexample to induction.
     pub(crate) const USUAL_PARTS: u64 = 3;
-    /// If one has, they use all of it from this round on. Most proofs that need lemmas are found until then.
-    pub(crate) const FULL_ROUND: usize = 4;
-    /// Before that round, they then use one of this many parts.
-    pub(crate) const EARLY_PARTS: u64 = 2;
     /// The number of levels. The last has 34 components of a type, which only a model with few states gets to.
     pub(crate) const LEVELS: u32 = 96;
     /// The level of the instances in which a prover could not exclude a violation.

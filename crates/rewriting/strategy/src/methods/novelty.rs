@@ -23,7 +23,7 @@ use crate::Status;
 use crate::facts::{Draft, Fact};
 use crate::task::{Target, Task};
 use crate::tuning::novelty::{
-    EARLY_PARTS, FULL_ROUND, LEVEL_FACTOR, LEVELS, MEMORY, MIN_SLICE, SLICE_PARTS, SUSPECT_LEVEL, USUAL_PARTS,
+    LEVEL_FACTOR, LEVELS, MEMORY, MIN_SLICE, SLICE_PARTS, SUSPECT_LEVEL, USUAL_PARTS,
 };
 use crate::turn::{Attempt, Ending};
 use crate::views::Problem;
@@ -42,10 +42,8 @@ pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
             searches.add(tree.clone(), SUSPECT_LEVEL);
         }
 
-        let is_bug_likely = due.iter().any(|target| is_not_inductive(draft.task(target.id)));
-        if !turn.is_unlimited && !(is_bug_likely && turn.round >= FULL_ROUND) {
-            let parts = if is_bug_likely { EARLY_PARTS } else { USUAL_PARTS };
-            work = (searches.spent.saturating_add(work) / parts).saturating_sub(searches.spent);
+        if !turn.is_unlimited && !due.iter().any(|target| is_not_inductive(draft.task(target.id))) {
+            work = (searches.spent.saturating_add(work) / USUAL_PARTS).saturating_sub(searches.spent);
         }
 
         let mut attempts = vec![Err(ending(problem, turn)); due.len()];
