@@ -3,6 +3,9 @@
 //! The pages come from the definitions that the program itself uses. `PARAMCHECK_UPDATE=1 cargo test book::` rewrites
 //! them.
 
+#[cfg(not(feature = "png"))]
+mod shared_options;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::{env, fs};
@@ -68,14 +71,11 @@ fn the_page_of_commands_is_current() {
     let reveal = |option: clap::Arg| if option.get_id() == "skip" { option } else { option.hide(false) };
     program = program.mut_subcommands(|command| command.mut_args(reveal));
     program.build();
-    let mut text = "# Commands\n\nThis page shows `paramcheck COMMAND --help` for each command. `check` is the default \
-                    command.\nFor an introduction by task, see [the command line](../guides/command-line.md).\n\
-                    The cluster options need the Cargo feature `distributed`. With the feature `png`, which the \
-                    packages have,\n`draw` also writes PNG.\n"
-        .to_owned();
+    let mut text = include_str!("book/commands.txt").to_owned();
+    let mut options = shared_options::Described::default();
     for command in program.get_subcommands().filter(|command| !command.is_hide_set()) {
-        let help = command.clone().term_width(100).render_long_help();
-        text += &format!("\n## {}\n\n```text\n{help}```\n", command.get_name());
+        let help = command.clone().term_width(100).render_long_help().to_string();
+        text += &options.section(command.get_name(), &help);
     }
     check_page("reference/commands.md", &text);
 }
