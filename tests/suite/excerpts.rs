@@ -98,6 +98,21 @@ fn the_page_about_unknown_names_its_models() {
     assert!(missing.is_empty(), "{missing:?}");
 }
 
+/// The page describes these models in prose, so the transcripts must confirm what it says.
+#[test]
+fn a_console_block_shows_a_verdict_for_each_tricky_model() {
+    let pages = ["docs/guides/unknown.md", "tests/transcripts/guide-unknown.md"];
+    let mut missing = models("tricky");
+    for block in pages.into_iter().flat_map(blocks).filter(|block| block.word == "console") {
+        for (command, output) in block.lines.iter().zip(block.lines.iter().skip(1)) {
+            if matches!(output.split(' ').next(), Some("proved" | "violated" | "unknown")) {
+                missing.retain(|model| !command.starts_with(&format!("$ paramcheck {model} ")));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "{missing:?}");
+}
+
 #[test]
 fn the_usual_queries_about_structure_are_those_of_the_examples() {
     pretty_assertions::assert_eq!(models_shown("docs/reference/positions.md"), models("structure"));
