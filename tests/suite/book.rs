@@ -147,20 +147,62 @@ fn method_in(line: &str) -> Option<&str> {
     Some(method)
 }
 
+/// Returns the reason in a line such as `unknown   safe, for all sizes: not proved  (3 ms)`.
+fn reason_in(line: &str) -> Option<&str> {
+    let (verdict, _time) = line.trim().strip_prefix("unknown   ")?.strip_suffix(')')?.rsplit_once("  (")?;
+    let (_claim, reason) = verdict.split_once(": ")?;
+    Some(reason)
+}
+
+/// Returns the reason in arguments such as `Reason::Inconclusive, "not proved")`, if it is a string literal.
+fn literal_reason_in(arguments: &str) -> Option<&str> {
+    let (_kind, rest) = arguments.trim_start().strip_prefix("Reason::")?.split_once(',')?;
+    let (reason, _) = rest.trim_start().strip_prefix('"')?.split_once('"')?;
+    Some(reason)
+}
+
+/// Returns the contents of the project's files whose paths are selected.
+fn contents(is_selected: fn(&str) -> bool) -> Vec<String> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let paths = project_files().into_iter().filter(|path| is_selected(path.as_str()));
+    paths.map(|path| fs::read_to_string(root.join(path)).unwrap()).collect()
+}
+
+/// Asserts that there are at least `minimum` different phrases, and that `explain` knows all of them.
+fn assert_explained(phrases: Vec<&str>, minimum: usize) {
+    // Phrases that differ only in their numbers are tried once.
+    let mut distinct = BTreeMap::new();
+    for phrase in phrases {
+        distinct.insert(phrase.replace(|letter: char| letter.is_ascii_digit(), ""), phrase);
+    }
+    assert!(distinct.len() >= minimum, "{distinct:?}");
+
+    let unknown = distinct.into_values().filter(|&phrase| run(&["explain", phrase]).code != 0).collect_vec();
+    assert!(unknown.is_empty(), "add these to docs/reference/glossary.md: {unknown:?}");
+}
+
 /// The console blocks of the book and of the transcripts are real output, and together they use every prover.
 #[test]
 fn explain_knows_the_method_of_every_verdict() {
-    // Methods that differ only in their numbers are tried once.
-    let mut methods = BTreeMap::new();
-    for page in project_files().into_iter().filter(|path| path.ends_with(".md")) {
-        let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(page)).unwrap();
-        for method in text.lines().filter_map(method_in) {
-            methods.insert(method.replace(|letter: char| letter.is_ascii_digit(), ""), method.to_owned());
-        }
-    }
-    assert!(methods.len() >= 30, "{methods:?}");
+    let pages = contents(|path| path.ends_with(".md")).join("\n");
+    assert_explained(pages.lines().filter_map(method_in).collect(), 30);
+}
 
-    let unknown =
-        methods.values().filter(|method| run(&["explain", method.as_str()]).code != 0).collect_vec();
-    assert!(unknown.is_empty(), "add these to docs/reference/glossary.md: {unknown:?}");
+#[test]
+fn explain_knows_the_reason_of_every_unknown_verdict() {
+    // A long verdict continues on lines with this indentation. The time stays separated by two spaces.
+    let pages = contents(|path| path.ends_with(".md")).join("\n").replace("\n            ", "  ");
+    assert_explained(pages.lines().filter_map(reason_in).collect(), 60);
+}
+
+/// Some reasons are too rare to appear in a transcript.
+#[test]
+fn explain_knows_the_reasons_in_the_source_code() {
+    let mut reasons = Vec::new();
+    let files = contents(|path| path.ends_with(".rs") && !path.contains("tests"));
+    for file in &files {
+        let code = file.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        reasons.extend(code.split("Unknown::new(").skip(1).filter_map(literal_reason_in));
+    }
+    assert_explained(reasons, 20);
 }

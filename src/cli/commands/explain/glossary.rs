@@ -4,6 +4,9 @@ use itertools::Itertools;
 
 const GLOSSARY: &str = include_str!("../../../../docs/reference/glossary.md");
 
+/// The heading of the table whose terms are phrases that occur within the reasons for unknown results.
+const REASONS: &str = "Reasons for unknown results";
+
 /// A row of one of the glossary's tables.
 struct Entry {
     /// One or more names separated by commas, possibly followed by a symbol in parentheses.
@@ -30,9 +33,12 @@ impl Entry {
 }
 
 fn entries() -> impl Iterator<Item = Entry> {
-    GLOSSARY
-        .lines()
-        .filter_map(|row| row.strip_prefix("| ")?.split(" | ").next_tuple())
+    entries_in(GLOSSARY)
+}
+
+fn entries_in(text: &'static str) -> impl Iterator<Item = Entry> {
+    text.lines()
+        .filter_map(|row| row.strip_prefix("| ")?.strip_suffix(" |")?.split_once(" | "))
         .map(|(term, meaning)| Entry { term, meaning })
         .filter(|entry| !matches!(entry.term, "term" | "---"))
 }
@@ -48,8 +54,15 @@ pub(in crate::cli) fn define(word: &str) -> Option<String> {
 }
 
 /// Returns the definitions of all terms in a phrase of a verdict, such as `recurrent sets, trap invariant`.
-/// Returns `None` if some part of the phrase is unknown.
+/// Returns `None` if some part of the phrase is unknown, unless the phrase is the reason for an unknown result.
 pub(super) fn define_phrase(phrase: &str) -> Option<String> {
+    let found = find_parts(phrase).unwrap_or_else(|| find_reasons(phrase));
+    let text = found.iter().unique_by(|entry| entry.term).map(Entry::text).join("\n");
+    (!text.is_empty()).then_some(text)
+}
+
+/// Looks up each part of a method or a scope. Returns `None` if some part is unknown.
+fn find_parts(phrase: &str) -> Option<Vec<Entry>> {
     let mut found = Vec::new();
     let phrase = phrase.trim().trim_matches(['(', ')']);
     for part in phrase.split("; ").flat_map(|part| part.split(", ")) {
@@ -62,9 +75,19 @@ pub(super) fn define_phrase(phrase: &str) -> Option<String> {
             found.push(find_printed(item)?);
         }
     }
+    Some(found)
+}
 
-    let text = found.iter().unique_by(|entry| entry.term).map(Entry::text).join("\n");
-    (!text.is_empty()).then_some(text)
+/// Returns the reasons for unknown results that `text` mentions. Such a text is a sentence about the model at hand, so
+/// its other words are ignored.
+fn find_reasons(text: &str) -> Vec<Entry> {
+    let words = stems(text);
+    let is_mentioned = |name: &str| {
+        let name = stems(name);
+        (0..words.len()).any(|start| words[start..].starts_with(&name))
+    };
+    let table = GLOSSARY.split("\n## ").find(|section| section.starts_with(REASONS)).unwrap_or_default();
+    entries_in(table).filter(|entry| entry.names().any(is_mentioned)).collect()
 }
 
 /// Looks up a term by one of its names. A kind of invariant may carry a bound, as in `exactly:2`.
@@ -99,7 +122,7 @@ fn find_printed(text: &str) -> Option<Entry> {
 fn stems(phrase: &str) -> Vec<String> {
     let mut stems = Vec::new();
     for word in phrase.split_whitespace().filter(|word| !word.starts_with('`')) {
-        let word = word.trim_matches(['(', ')']).to_lowercase();
+        let word = word.trim_matches(['(', ')', ',', ';', ':']).to_lowercase();
         let is_number = word.starts_with(|letter: char| letter.is_ascii_digit());
         let stem = if is_number { "n" } else { word.trim_end_matches(['e', 's']) };
         stems.push(stem.to_owned());
@@ -149,7 +172,7 @@ mod tests {
 
     #[test]
     fn the_phrases_of_verdicts_are_defined() {
-        // `tests/suite/book.rs` tries the methods of all verdicts in the book and in the transcripts.
+        // `tests/suite/book.rs` tries the methods and reasons of all verdicts in the book and in the transcripts.
         let phrases = [
             ("(recurrent sets, trap invariant, 33 ms)", "a liveness proof by recurrent sets"),
             ("exactly:2, at-most-one and linear:4 invariants", "linear: "),
@@ -170,6 +193,12 @@ mod tests {
             ("in this system, scheduled round-robin, under the declared fairness", "schedule, "),
             ("for any number of User, assuming that no `int` overflows 64 bits", "no-overflow, "),
             ("except for instances without an initial state", "a caveat"),
+            ("within 5 steps, in 1 step", "the length of a counterexample"),
+            ("on a lasso: prefix of 1 step, cycle of 8", "an infinite run"),
+            ("not proved; no counterexample with up to 5 Node", "no prover has found"),
+            ("not proved; no counterexample with up to 5 Node", "no violation"),
+            ("the limit of 1,000 states was reached (--max-states)", "stopped at a limit"),
+            ("holds vacuously, because the left side of `~>` is never true", "trivially true"),
         ];
         for (phrase, expected) in phrases {
             let text = define_phrase(phrase).unwrap_or_default().to_lowercase().replace('\n', " ");
