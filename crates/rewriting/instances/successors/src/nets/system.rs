@@ -10,6 +10,7 @@ pub mod goal;
 #[cfg(test)]
 mod layout_tests;
 pub mod petri;
+mod quantified;
 mod redundant;
 pub mod search;
 pub mod symmetry;

@@ -18,11 +18,12 @@ use paramcheck_explicit::novelty::Feature;
 use paramcheck_explicit::pack::{Cubes, FieldId, Layout, Value};
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use paramcheck_rewriting_rules::component::StateId;
-use paramcheck_rewriting_unfolding::choices::{Choices, Roles};
+use paramcheck_rewriting_unfolding::choices::Choices;
 use paramcheck_rewriting_unfolding::marking::Marking;
-use paramcheck_rewriting_unfolding::net::{ComponentId, Net};
+use paramcheck_rewriting_unfolding::net::Net;
 use paramcheck_temporal::system::{End, Run};
 
+use crate::nets::system::quantified::{Outcomes, Quantified};
 use crate::nets::system::redundant::After;
 use crate::nets::system::symmetry::Symmetry;
 
@@ -72,37 +73,10 @@ pub struct NetSystem<'a, S: State> {
     /// The transitions to fire after each transition.
     after: After,
     symmetry: Option<Symmetry>,
-    has_quantified_interactions: bool,
-    /// For each quantified interaction, the members that must take part.
-    required: Vec<Vec<Required>>,
+    quantified: Vec<Quantified>,
     /// The maximum number of choices of one quantified interaction in one state.
     max_choices: usize,
     weight: usize,
-}
-
-/// A member of a quantified interaction that may not stay out. Most interactions are disabled by one of them, and this
-/// test is far cheaper than counting the choices.
-#[derive(Clone, Debug)]
-struct Required {
-    component: ComponentId,
-    /// A [bit](state_bit) for each state in which it has a move.
-    sources: u64,
-}
-
-impl Required {
-    fn all_of(roles: &Roles) -> Vec<Required> {
-        let mut required = Vec::new();
-        for member in roles.members.iter().filter(|member| !member.is_optional) {
-            let sources = member.moves.iter().fold(0, |bits, (_, taken)| bits | state_bit(taken.from));
-            required.push(Required { component: member.component, sources });
-        }
-        required
-    }
-}
-
-/// States may share a bit, which only lets more interactions pass the test.
-fn state_bit(state: StateId) -> u64 {
-    1 << (state.index() % 64)
 }
 
 /// Buffers that are reused from one state to the next.
@@ -160,8 +134,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             deltas,
             after,
             symmetry: None,
-            has_quantified_interactions: !net.roles().is_empty(),
-            required: net.roles().iter().map(Required::all_of).collect(),
+            quantified: net.roles().iter().map(|roles| Quantified::new(net, roles)).collect(),
             max_choices: MAX_CHOICES,
             weight,
         })
@@ -205,7 +178,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             enabled: self.enabled.clone(),
             deltas: self.deltas.clone(),
             after: self.after.clone(),
-            required: self.required.clone(),
+            quantified: self.quantified.clone(),
             symmetry: None,
             ..*self
         };
@@ -226,27 +199,22 @@ impl<'a, S: State> NetSystem<'a, S> {
         actions.extend(self.quantified_actions());
     }
 
-    /// Counts the outcomes of `action`, and adds them to `expanded`. The action must be an enabled transition
-    /// or a quantified interaction, whose outcomes are left in `choices`.
-    fn outcomes(&self, state: &S, action: Action, choices: &mut Choices, expanded: &mut Expanded) -> usize {
-        let count = (action as usize).checked_sub(self.deltas.len()).map_or(1, |quantified_interaction| {
-            let has_move = |member: &Required| {
-                member.sources & state_bit(self.layout.state_of(state, member.component)) != 0
-            };
-            if !self.required[quantified_interaction].iter().all(has_move) {
-                return 0;
-            }
-
-            choices.select_enabled(&self.net.roles()[quantified_interaction], |id| {
-                self.layout.state_of(state, id)
-            });
-            choices.count()
-        });
-        if count > self.max_choices {
+    /// Counts the choices of the quantified interaction at this position, and adds them to `expanded`. They are left in
+    /// `choices`.
+    fn count_choices(
+        &self,
+        state: &S,
+        position: usize,
+        choices: &mut Choices,
+        expanded: &mut Expanded,
+    ) -> usize {
+        choices.select_enabled(&self.net.roles()[position], |id| self.layout.state_of(state, id));
+        if choices.count() > self.max_choices {
             expanded.halt = Some(Halt::TooManySteps);
         }
-        expanded.enabled += count.min(self.max_choices);
-        count.min(self.max_choices)
+        let count = choices.count().min(self.max_choices);
+        expanded.enabled += count;
+        count
     }
 
     /// Calls `each` with the outcomes of `actions`, which must be enabled transitions or quantified
@@ -260,20 +228,34 @@ impl<'a, S: State> NetSystem<'a, S> {
     ) -> Expanded {
         let mut expanded = Expanded::default();
         for action in actions {
-            for number in 0..self.outcomes(state, action, choices, &mut expanded) {
-                let next = match self.deltas.get(action as usize) {
-                    Some(delta) => state.changed(delta),
-                    None => choices.moves(number).fold(state.clone(), |mut next, (_, local_move)| {
-                        self.layout.set(&mut next, local_move.component, local_move.to);
-                        next
-                    }),
-                };
-                if each(action, next).is_break() {
-                    return expanded;
+            let flow = match (action as usize).checked_sub(self.deltas.len()) {
+                None => {
+                    expanded.enabled += 1;
+                    each(action, state.changed(&self.deltas[action as usize]))
                 }
+                Some(position) => match self.quantified[position].outcomes(self.layout, state) {
+                    Outcomes::None => continue,
+                    Outcomes::Same(count, effect) => {
+                        expanded.enabled += count;
+                        each(action, effect.apply(self.layout, state))
+                    }
+                    Outcomes::Unknown => (0..self.count_choices(state, position, choices, &mut expanded))
+                        .try_for_each(|number| each(action, self.after_choice(state, choices, number))),
+                },
+            };
+            if flow.is_break() {
+                break;
             }
         }
         expanded
+    }
+
+    fn after_choice(&self, state: &S, choices: &Choices, number: usize) -> S {
+        let mut next = state.clone();
+        for (_, taken) in choices.moves(number) {
+            self.layout.set(&mut next, taken.component, taken.to);
+        }
+        next
     }
 
     /// Calls `each` with the successors by listed transitions, and returns the number of those that are enabled.
@@ -338,7 +320,7 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
             return self.representatives(from, scratch, each);
         }
         let ControlFlow::Continue(count) = self.listed(from, last, each) else { return Expanded::default() };
-        if !self.has_quantified_interactions {
+        if self.quantified.is_empty() {
             return Expanded::complete(count);
         }
         let expanded = self.fire(from, self.quantified_actions(), &mut scratch.choices, each);
@@ -356,15 +338,21 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
     fn count(&self, from: &S, scratch: &mut Scratch) -> Expanded {
         let groups = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, from));
         let mut expanded = Expanded::complete(groups.map(|enabled| enabled.count_ones() as usize).sum());
-        for action in self.quantified_actions() {
-            self.outcomes(from, action, &mut scratch.choices, &mut expanded);
+        for (position, quantified) in self.quantified.iter().enumerate() {
+            match quantified.outcomes(self.layout, from) {
+                Outcomes::None => {}
+                Outcomes::Same(count, _) => expanded.enabled += count,
+                Outcomes::Unknown => {
+                    self.count_choices(from, position, &mut scratch.choices, &mut expanded);
+                }
+            }
         }
         expanded
     }
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {
         // A broadcast may have exponentially many.
-        if self.has_quantified_interactions || self.symmetry.is_some() {
+        if !self.quantified.is_empty() || self.symmetry.is_some() {
             return None;
         }
         let marking = self.layout.unpack(state);
