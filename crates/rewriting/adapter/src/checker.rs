@@ -198,6 +198,9 @@ impl Results<'_> {
         // Those of the whole search say more than an earlier one of the same kind. The driver prints each once.
         result.warnings.retain(|own| self.warnings.iter().all(|warning| warning.code != own.code));
         result.warnings.splice(..0, self.warnings.iter().cloned());
+        if result.verdict() == Verdict::Proved {
+            result.warnings.extend(self.reviewer.late_warning(&result));
+        }
         if result.verdict() != Verdict::Unknown {
             return Ok(result);
         }

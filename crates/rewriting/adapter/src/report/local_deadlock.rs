@@ -118,16 +118,11 @@ pub(crate) fn refer_to_local_deadlock(
     let is_trivial = needs_no_invariant(proved);
     let mut command = vec!["check".to_owned(), "--error".to_owned(), LOCAL_DEADLOCK.to_owned()];
 
-    let text = if let Some(StuckComponent { name, tree }) = stuck {
-        let size = sizes::of_tree(system, tree);
-        let message = format!("there is no deadlock, but with {size}, {name} can be stuck forever");
-        let help = "`deadlock` means that no step at all is enabled";
-        let mut warning = Diagnostic::new(&STUCK_COMPONENT, message, Default::default(), "").help(help);
-        warning.labels.clear();
-        proved.warnings.push(warning);
+    let text = if let Some(stuck) = stuck {
+        proved.warnings.push(stuck_warning(model, stuck, GLOBAL_MEANING.to_owned()));
 
         // A smaller instance may have a harmless violation, which the brief search has ignored.
-        command.extend(sizes::options(system, tree));
+        command.extend(sizes::options(system, &stuck.tree));
         "to see how a component gets stuck, run:"
     } else if is_trivial && is_named && model.find(LOCAL_DEADLOCK).is_some() {
         let exception = if termination::is_declared(&model.protocol) { " that is not final" } else { "" };
@@ -142,6 +137,25 @@ pub(crate) fn refer_to_local_deadlock(
         return;
     };
     proved.advice.push(Advice { text: text.to_owned(), command });
+}
+
+/// The reason why a proof of `deadlock` and a stuck component do not contradict each other.
+const GLOBAL_MEANING: &str = "`deadlock` means that no step at all is enabled";
+
+/// Returns the warning about a stuck component that follows the verdict. It has to say itself what to run next.
+pub(crate) fn late_stuck_warning(model: &RewritingModel, stuck: &StuckComponent) -> Diagnostic {
+    let options = sizes::options(&model.core.system, &stuck.tree).join(" ");
+    let help =
+        format!("{GLOBAL_MEANING}; `--error {LOCAL_DEADLOCK} {options}` shows how a component gets stuck");
+    stuck_warning(model, stuck, help)
+}
+
+fn stuck_warning(model: &RewritingModel, stuck: &StuckComponent, help: String) -> Diagnostic {
+    let size = sizes::of_tree(&model.core.system, &stuck.tree);
+    let message = format!("there is no deadlock, but with {size}, {} can be stuck forever", stuck.name);
+    let mut warning = Diagnostic::new(&STUCK_COMPONENT, message, Default::default(), "").help(help);
+    warning.labels.clear();
+    warning
 }
 
 /// Suggests letting the components of a type stop in their initial state, since they move only when work reaches them.

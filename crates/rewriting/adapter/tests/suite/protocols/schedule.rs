@@ -200,37 +200,40 @@ fn a_counterexample_to_induction_comes_early_and_survives_an_interrupt() {
     }
 }
 
+/// Checks one property, and returns the word `verdict` and the codes of the warnings, in the order of their events.
+fn order_of_events(text: &str, property: &str, shows_late_warnings: bool) -> Vec<&'static str> {
+    let mut model = load(&source(text));
+    let mut properties = paramcheck_driver::select(&mut *model, &[]).properties;
+    properties.retain(|id| paramcheck_driver::property(&*model, *id).unwrap().name == property);
+
+    let mut order = Vec::new();
+    let events = &mut |event: CheckEvent<'_>| match event {
+        CheckEvent::Verdict(_, result) => {
+            order.extend(result.warnings.iter().map(|warning| warning.code.id));
+            order.push("verdict");
+        }
+        CheckEvent::Warning(warning) => order.push(warning.code.id),
+        _ => {}
+    };
+    let options = Options { shows_late_warnings, ..Options::default() };
+    paramcheck_driver::check(&*model, &properties, &Plan::default(), &options, &Budget::unlimited(), events)
+        .unwrap();
+    order
+}
+
 #[test]
 fn the_last_verdict_waits_for_a_warning_only_if_it_has_to_carry_it() {
-    let mut model = load(&source(
-        "component P { var on: bool = false; var done: bool = false; } system many P;
+    let idle_action = "component P { var on: bool = false; var done: bool = false; } system many P;
         action rest(p: P) { p.on := false; } action finish(p: P) when p.on { p.done := true; }
-        invariant safe = forall p in P: !p.done;",
-    ));
-    let mut properties = paramcheck_driver::select(&mut *model, &[]).properties;
-    properties.retain(|id| paramcheck_driver::property(&*model, *id).unwrap().name == "safe");
+        invariant safe = forall p in P: !p.done;";
+    let stuck_client = "component Clock { states tick, tock; init tick; tick -> tock; tock -> tick; }
+        component Client { states idle, waiting; init idle; } var sent: bool = false; system Clock, many Client;
+        action ask(c: Client) when c.state == idle { c.state := waiting; }
+        action reply(c: Client) when c.state == waiting & !sent { sent := true; c.state := idle; }";
 
-    for (shows_late_warnings, expected) in [(false, ["W1104", "verdict"]), (true, ["verdict", "W1104"])] {
-        let mut order = Vec::new();
-        let events = &mut |event: CheckEvent<'_>| match event {
-            CheckEvent::Verdict(_, result) => {
-                order.extend(result.warnings.iter().map(|warning| warning.code.id));
-                order.push("verdict");
-            }
-            CheckEvent::Warning(warning) => order.push(warning.code.id),
-            _ => {}
-        };
-        let options = Options { shows_late_warnings, ..Options::default() };
-        paramcheck_driver::check(
-            &*model,
-            &properties,
-            &Plan::default(),
-            &options,
-            &Budget::unlimited(),
-            events,
-        )
-        .unwrap();
-        assert_eq!(order, expected);
+    for (text, property, code) in [(idle_action, "safe", "W1104"), (stuck_client, "deadlock", "W1110")] {
+        assert_eq!(order_of_events(text, property, false), [code, "verdict"]);
+        assert_eq!(order_of_events(text, property, true), ["verdict", code]);
     }
 }
 
