@@ -40,7 +40,7 @@ const TURNS: [Turn<Method>; 17] = [
     Turn::limited(Method::Diagrams, 1 << 19),
     Turn::limited(Method::Ic3, 1 << 21),
     Turn::limited(Method::Z3, 1),
-    Turn::limited(Method::Novelty, 200_000),
+    Turn::limited(Method::Novelty, 100_000),
     Turn::limited(Method::Explicit, 8_000_000),
     Turn::limited(Method::Diagrams, 1 << 22),
     Turn::limited(Method::Ic3, 1 << 24),
