@@ -14,6 +14,7 @@ use self::proof::{Names, Proved};
 use super::JointMethod;
 use crate::facts::Fact;
 use crate::task::Target;
+use crate::tuning::slices::PROOF_WORK;
 use crate::turn::{Attempt, Ending, require};
 use crate::views::Problem;
 use crate::views::counters::needs_reduction;
@@ -33,7 +34,10 @@ pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
             Some(current) => current,
             none => none.insert(Search::new(problem, turn.budget)?),
         };
-        let attempts = current.resume(due, turn.budget);
+
+        // A later turn pays for a proof that exceeds this one, if there is a later turn.
+        let is_final = turn.is_last() && !problem.tuning.is_lifted();
+        let attempts = current.resume(due, if is_final { PROOF_WORK } else { u64::MAX }, turn.budget);
         for (position, &id) in current.properties.iter().enumerate() {
             if let Some(tree) = current.inference.violating_instance(position)
                 && due.iter().any(|target| target.id == id)
@@ -43,7 +47,7 @@ pub(crate) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
         }
 
         // The methods that follow need the memory.
-        if turn.is_last() && !problem.tuning.is_lifted() {
+        if is_final {
             search = None;
         }
         attempts
@@ -88,7 +92,12 @@ impl<'p, 's> Search<'p, 's> {
         Ok(Search { problem, properties, inference, names: Names::new(subject.properties) })
     }
 
-    fn resume(&mut self, due: &[Target<'s>], budget: &Budget) -> Result<Vec<Attempt>, Ending> {
+    fn resume(
+        &mut self,
+        due: &[Target<'s>],
+        max_overrun: u64,
+        budget: &Budget,
+    ) -> Result<Vec<Attempt>, Ending> {
         let positions: Vec<_> =
             due.iter().map(|target| self.properties.iter().position(|id| *id == target.id)).collect();
         let mut wanted: Vec<usize> = positions.iter().flatten().copied().collect();
@@ -115,6 +124,7 @@ impl<'p, 's> Search<'p, 's> {
                 &self.properties,
                 &proposal,
                 &mut self.names,
+                max_overrun,
                 budget,
             ) {
                 Ok(results) => results,

@@ -52,12 +52,14 @@ impl<'s> Names<'s> {
     }
 }
 
-/// Returns the result for each property of a proposal. `properties` has their ids, by their positions.
+/// Returns the result for each property of a proposal. `properties` has their ids, by their positions. The proof may exceed
+/// the work of `budget` by `max_overrun`.
 pub(super) fn prove(
     subject: Subject<'_>,
     properties: &[PropertyId],
     proposal: &Proposal,
     names: &mut Names<'_>,
+    max_overrun: u64,
     budget: &Budget,
 ) -> Result<Vec<Proved>, Ending> {
     // Without a lemma, the clause engine has had this very table.
@@ -91,7 +93,8 @@ pub(super) fn prove(
 
     // The table cannot pause, so it has its own limit, and later turns pay for it.
     let skeleton = Skeleton::new(&translation.theory);
-    let max_work = Some(PROOF_WORK + ROW_WORK * claims.len() as u64);
+    let wanted = PROOF_WORK + ROW_WORK * claims.len() as u64;
+    let max_work = Some(wanted.min(budget.work.left().saturating_add(max_overrun)));
     let options = Options {
         depth: Depth::Given,
         max_work,
