@@ -23,6 +23,10 @@ const GROWTH: u64 = 4;
 /// The work for each order of a diagram, unless the caller limits it. It also bounds the memory.
 const MAX_DIAGRAM_WORK: u64 = 1 << 25;
 
+/// The same for the emulation in a cross-check without a time limit. The direct search has already decided that system in
+/// seconds, and the last rounds of the diagrams would take minutes.
+const MAX_EMULATION_WORK: u64 = 1 << 21;
+
 /// The work for random runs, unless the caller limits it.
 const MAX_RANDOM_WORK: u64 = 1 << 20;
 
@@ -47,6 +51,8 @@ pub(super) enum Method {
 pub(super) struct Symbolic {
     method: Method,
     work: Option<u64>,
+    /// The work of the last round of the diagrams, unless the caller limits their work.
+    last_round: u64,
     max_states: Option<usize>,
     order: Option<Order>,
     seed: u64,
@@ -69,7 +75,8 @@ impl Symbolic {
 
     pub(super) fn new(method: Method, options: &Options<'_>) -> Symbolic {
         let order = options.bit_order.map(|position| Order::ALL[position]);
-        Symbolic { method, work: options.max_work, max_states: options.max_states, order, seed: options.seed }
+        let Options { max_work: work, max_states, seed, .. } = *options;
+        Symbolic { method, work, last_round: MAX_DIAGRAM_WORK, max_states, order, seed }
     }
 
     /// Returns a checked proof, or a run that has not been replayed.
@@ -89,7 +96,11 @@ impl Symbolic {
         budget.progress.enter(Phase::Solving);
         match self.method {
             Method::Execution => match super::execution::search(program, budget) {
-                Err(Stop::Work) => Symbolic { method: Method::Diagrams, ..self }.search(program, budget),
+                Err(Stop::Work) => {
+                    let last_round =
+                        if budget.deadline.is_some() { MAX_DIAGRAM_WORK } else { MAX_EMULATION_WORK };
+                    Symbolic { method: Method::Diagrams, last_round, ..self }.search(program, budget)
+                }
                 found => Ok(found?),
             },
             Method::Diagrams if !HAS_DIAGRAMS => unknown(
@@ -192,7 +203,7 @@ pub fn count(
 
 /// Returns the first result of `search`, which gets each order in turn, with more work in each round.
 fn in_some_order<T>(
-    Symbolic { work, order, .. }: Symbolic,
+    Symbolic { work, last_round, order, .. }: Symbolic,
     program: &Program<'_>,
     circuit: &Circuit,
     search: impl Fn(&[usize], u64) -> Result<T, Stop>,
@@ -203,7 +214,7 @@ fn in_some_order<T>(
     let rounds = std::iter::successors(Some(FIRST_ROUND), |work| Some(work * GROWTH));
     let rounds: Vec<u64> = match work {
         Some(work) => vec![work / orders.len() as u64],
-        None => rounds.take_while(|work| *work <= MAX_DIAGRAM_WORK).collect(),
+        None => rounds.take_while(|work| *work <= last_round).collect(),
     };
     let mut results = itertools::iproduct!(rounds, &orders).map(|(work, order)| search(order, work));
     results.find(|result| !matches!(result, Err(Stop::Work))).unwrap_or(Err(Stop::Work))

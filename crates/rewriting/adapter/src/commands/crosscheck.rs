@@ -19,6 +19,7 @@ use paramcheck_rewriting_search::encoded::search_limits;
 use paramcheck_rewriting_search::fairness::granted;
 use paramcheck_rewriting_search::subject::Invalid;
 use paramcheck_rewriting_search::sweep::{Query, Sweep, Totals, Unsearched};
+use paramcheck_rewriting_strategy::task::Proof;
 use paramcheck_rewriting_strategy::views::counters::equations;
 use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::expansion::LiveExpansion;
@@ -29,6 +30,7 @@ use paramcheck_text::counts::plural;
 use self::firing::Unfired;
 use crate::engines::MONA;
 use crate::engines::counterexample::{self, Refuted};
+use crate::evidence::Evidence;
 use crate::model::instance::Selected;
 use crate::model::{RewritingModel, sizes};
 use crate::semantics::validation::{validate, validate_lowering};
@@ -37,6 +39,10 @@ use crate::semantics::validation::{validate, validate_lowering};
 const CROSSCHECK_STATES: usize = 1_000_000;
 /// The bound on each infinite type, unless an initial value needs more.
 const CROSSCHECK_BOUND: usize = 2;
+
+/// The number of safety properties whose expansions are validated even if no proof uses them. Each costs far more than its
+/// proof by clauses.
+const EXPANDED_PROPERTIES: usize = 10;
 
 /// The summary of a [`Row`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -278,6 +284,12 @@ fn query<'a>(model: &'a RewritingModel, result: &CheckResult) -> Query<'a> {
     query
 }
 
+/// Whether a result has a proof about an expansion other than the trivial one.
+fn rests_on_expansion(result: &CheckResult) -> bool {
+    let proof = Evidence::of(result).and_then(|evidence| evidence.proof.as_ref());
+    matches!(proof.map(Proof::innermost), Some(Proof::Invariant(_, Some(_))))
+}
+
 /// Validates the translations on which the properties of `results` can be proved.
 fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) -> Option<Validation> {
     let fairness = &granted(model.core.settings.fairness, &model.protocol.fairness);
@@ -286,10 +298,15 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
     let mut on_trivial = Vec::new();
     for (property, goal) in model.properties.iter().zip(&model.goals) {
         let name = property.name.as_str();
+        let Some(result) = results.iter().find(|result| result.property.name == name) else { continue };
         match goal {
-            _ if results.iter().all(|result| result.property.name != name) => {}
             Goal::Safety(violation) if model.subject().net_error(property, violation).is_some() => {
                 on_trivial.push((name, violation.goal()));
+                properties.safety.push(Safety::without_expansions(name, violation.goal()));
+            }
+            Goal::Safety(violation)
+                if properties.safety.len() >= EXPANDED_PROPERTIES && !rests_on_expansion(result) =>
+            {
                 properties.safety.push(Safety::without_expansions(name, violation.goal()));
             }
             Goal::Safety(violation) => {
