@@ -33,7 +33,9 @@ impl Run for Explain {
         }
         // A term may consist of several words.
         let whole = self.words.join(" ");
-        let words = if explain(&whole).is_some() { std::slice::from_ref(&whole) } else { &self.words };
+        let is_list = !glossary::is_term(&whole) && self.words.iter().all(|word| explain(word).is_some());
+        let is_phrase = !is_list && explain(&whole).is_some();
+        let words = if is_phrase { std::slice::from_ref(&whole) } else { &self.words };
         match words.iter().map(|word| explain(word).ok_or(word)).collect::<Result<Vec<_>, _>>() {
             Ok(texts) => session.console.print(&texts.join("\n"))?,
             Err(word) => {

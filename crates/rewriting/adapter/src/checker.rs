@@ -74,6 +74,8 @@ struct Entry {
     has_proof: bool,
     /// Whether the verdict is to be shown before the engine returns, and has not been yet.
     is_due: bool,
+    /// Whether it has been shown. The search for its late warning has then been made too.
+    is_shown: bool,
     stage: Stage,
 }
 
@@ -119,7 +121,7 @@ impl Results<'_> {
             Err(bug) if is_fault => Stage::Failed(bug.into()),
             Err(bug) => Stage::Rejected(bug),
         };
-        self.entries.push(Entry { id, has_proof, is_due: false, stage });
+        self.entries.push(Entry { id, has_proof, is_due: false, is_shown: false, stage });
     }
 
     /// Concludes the results that do not await `fault`.
@@ -149,12 +151,16 @@ impl Results<'_> {
     fn show(&mut self, report: &mut dyn FnMut(PropertyId, CheckResult)) {
         let has_fallback = || fallbacks::searchable_size(self.request).is_some();
         for entry in self.entries.iter_mut().filter(|entry| entry.is_due) {
-            if let Stage::Concluded(result) = &entry.stage
+            if let Stage::Concluded(result) = &mut entry.stage
                 && result.stop().is_none()
                 && !(result.verdict() == Verdict::Unknown && has_fallback())
             {
                 report(entry.id, result.clone());
                 entry.is_due = false;
+                entry.is_shown = true;
+
+                // This cannot wait for the other properties, since they may use up the time.
+                self.reviewer.add_late_warning(result);
             }
         }
     }
@@ -175,10 +181,16 @@ impl Results<'_> {
             proved.extend(entry.has_proof.then_some(decided.len()));
             decided.push(match entry.stage {
                 Stage::Provisional(provisional) => {
-                    let result = self.verdict(id, provisional)?;
+                    let mut result = self.verdict(id, provisional)?;
+                    self.reviewer.add_late_warning(&mut result);
                     Ok(self.completed(id, result)?)
                 }
-                Stage::Concluded(result) => Ok(self.completed(id, result)?),
+                Stage::Concluded(mut result) => {
+                    if !entry.is_shown {
+                        self.reviewer.add_late_warning(&mut result);
+                    }
+                    Ok(self.completed(id, result)?)
+                }
                 Stage::Rejected(bug) => Err(bug),
                 Stage::Failed(failure) => return Err(failure),
             });
@@ -198,9 +210,6 @@ impl Results<'_> {
         // Those of the whole search say more than an earlier one of the same kind. The driver prints each once.
         result.warnings.retain(|own| self.warnings.iter().all(|warning| warning.code != own.code));
         result.warnings.splice(..0, self.warnings.iter().cloned());
-        if result.verdict() == Verdict::Proved {
-            result.warnings.extend(self.reviewer.late_warning(&result));
-        }
         if result.verdict() != Verdict::Unknown {
             return Ok(result);
         }

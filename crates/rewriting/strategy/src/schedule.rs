@@ -191,7 +191,7 @@ impl<'p, 's> Scheduler<'p, 's> {
         let Some((problem, slot)) = self.next_slot(&demand) else { return Ok(false) };
 
         if problem == ProblemId::MODEL {
-            self.free_finished(slot);
+            self.free_finished(slot, &demand);
         }
 
         let groups = self.groups(problem, slot, &demand);
@@ -216,7 +216,7 @@ impl<'p, 's> Scheduler<'p, 's> {
     }
 
     /// Frees the provers that have had their last turns before this slot of the model. The rows that follow need the memory.
-    fn free_finished(&mut self, slot: Slot) {
+    fn free_finished(&mut self, slot: Slot, demand: &Demand) {
         if slot.round != LAST_ROUND || self.nodes[ProblemId::MODEL.0].problem.tuning.is_lifted() {
             return;
         }
@@ -226,7 +226,8 @@ impl<'p, 's> Scheduler<'p, 's> {
                 && slot.comes_after(row)
                 && let Some(job) = self.jobs.get_mut(&id)
             {
-                job.forget_all();
+                // Any other claim has stayed behind, and may still catch up.
+                demand.urgent_in(id.problem).for_each(|property| job.forget(property));
             }
         }
     }

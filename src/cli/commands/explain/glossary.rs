@@ -61,6 +61,11 @@ pub(super) fn define_phrase(phrase: &str) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
+/// Whether all of a phrase is a term, a method or a scope. A sentence that only mentions a reason is none of these.
+pub(super) fn is_term(phrase: &str) -> bool {
+    find_parts(phrase).is_some()
+}
+
 /// Looks up each part of a method or a scope. Returns `None` if some part is unknown.
 fn find_parts(phrase: &str) -> Option<Vec<Entry>> {
     let mut found = Vec::new();

@@ -96,11 +96,7 @@ impl Symbolic {
         budget.progress.enter(Phase::Solving);
         match self.method {
             Method::Execution => match super::execution::search(program, budget) {
-                Err(Stop::Work) => {
-                    let last_round =
-                        if budget.deadline.is_some() { MAX_DIAGRAM_WORK } else { MAX_EMULATION_WORK };
-                    Symbolic { method: Method::Diagrams, last_round, ..self }.search(program, budget)
-                }
+                Err(Stop::Work) => self.after_execution(program, budget),
                 found => Ok(found?),
             },
             Method::Diagrams if !HAS_DIAGRAMS => unknown(
@@ -120,6 +116,22 @@ impl Symbolic {
                 }
             }
         }
+    }
+
+    /// Tries diagrams on a program with too many states to execute.
+    fn after_execution(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
+        let diagrams = Symbolic { method: Method::Diagrams, ..self };
+        if budget.deadline.is_some() {
+            return diagrams.search(program, budget);
+        }
+
+        let brief = Symbolic { last_round: MAX_EMULATION_WORK, ..diagrams };
+        Ok(match brief.search(program, budget)? {
+            Status::Unknown(why) if why.reason == Reason::WorkLimit => {
+                Status::Unknown(why.quoted("", "; --time-limit raises it"))
+            }
+            found => found,
+        })
     }
 
     fn by_diagrams(self, program: &Program<'_>, goal: Goal, budget: &Budget) -> Result<Found, Failure> {

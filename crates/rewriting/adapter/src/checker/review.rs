@@ -5,11 +5,10 @@
 //! A review never extends the scope of a proof.
 
 use paramcheck_base::limits::Instant;
-use paramcheck_interface::{Bug, CheckResult, PropertyId};
+use paramcheck_interface::{Bug, CheckResult, PropertyId, Verdict};
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::property::DEADLOCK;
 use paramcheck_rewriting_search::starts::limit::SizeRecord;
-use paramcheck_text::diagnostic::Diagnostic;
 
 use crate::analysis::local_deadlock::stuck_component;
 use crate::report::local_deadlock::{late_stuck_warning, limits, refer_to_local_deadlock};
@@ -58,13 +57,16 @@ impl<'a> Reviewer<'a> {
         Ok(())
     }
 
-    /// Returns the warning about a stuck component, if the review of a `proved` result has postponed that search.
-    pub(super) fn late_warning(&self, proved: &CheckResult) -> Option<Diagnostic> {
+    /// Adds the warning about a stuck component, if the review of `result` has postponed that search.
+    pub(super) fn add_late_warning(&self, result: &mut CheckResult) {
         let Request { model, budget, .. } = self.request;
-        if !self.warns_late() || !self.is_only_global(proved) {
-            return None;
+        if result.verdict() == Verdict::Proved
+            && self.warns_late()
+            && self.is_only_global(result)
+            && let Some(stuck) = stuck_component(model, budget)
+        {
+            result.warnings.push(late_stuck_warning(model, &stuck));
         }
-        Some(late_stuck_warning(model, &stuck_component(model, budget)?))
     }
 
     fn warns_late(&self) -> bool {

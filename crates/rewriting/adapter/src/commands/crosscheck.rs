@@ -284,10 +284,10 @@ fn query<'a>(model: &'a RewritingModel, result: &CheckResult) -> Query<'a> {
     query
 }
 
-/// Whether a result has a proof about an expansion other than the trivial one.
-fn rests_on_expansion(result: &CheckResult) -> bool {
+/// Whether a result may have a proof about an expansion other than the trivial one. It keeps only its first engine's proof.
+fn may_rest_on_expansion(result: &CheckResult) -> bool {
     let proof = Evidence::of(result).and_then(|evidence| evidence.proof.as_ref());
-    matches!(proof.map(Proof::innermost), Some(Proof::Invariant(_, Some(_))))
+    result.engines.len() > 1 || matches!(proof.map(Proof::innermost), Some(Proof::Invariant(_, Some(_))))
 }
 
 /// Validates the translations on which the properties of `results` can be proved.
@@ -305,7 +305,7 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
                 properties.safety.push(Safety::without_expansions(name, violation.goal()));
             }
             Goal::Safety(violation)
-                if properties.safety.len() >= EXPANDED_PROPERTIES && !rests_on_expansion(result) =>
+                if properties.safety.len() >= EXPANDED_PROPERTIES && !may_rest_on_expansion(result) =>
             {
                 properties.safety.push(Safety::without_expansions(name, violation.goal()));
             }

@@ -69,11 +69,6 @@ impl<'p, 's> Job<'p, 's> {
         self.states.remove(&Some(id));
     }
 
-    /// Frees the states of all single properties.
-    pub(super) fn forget_all(&mut self) {
-        self.states.retain(|owner, _| owner.is_none());
-    }
-
     /// Returns the work that a turn for `group` may do in this `round`.
     pub(super) fn allowance(&self, round: usize, group: &[Target<'_>]) -> Allowance {
         // A joint turn is charged in full to each of its properties, so a sum would count it several times.

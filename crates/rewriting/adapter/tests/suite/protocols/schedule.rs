@@ -221,17 +221,38 @@ fn order_of_events(text: &str, property: &str, shows_late_warnings: bool) -> Vec
     order
 }
 
+/// A model without a deadlock, in which a second client waits forever.
+const STUCK_CLIENT: &str = "component Clock { states tick, tock; init tick; tick -> tock; tock -> tick; }
+    component Client { states idle, waiting; init idle; } var sent: bool = false; system Clock, many Client;
+    action ask(c: Client) when c.state == idle { c.state := waiting; }
+    action reply(c: Client) when c.state == waiting & !sent { sent := true; c.state := idle; }";
+
+#[test]
+fn a_late_warning_survives_a_limit_that_another_property_reaches() {
+    let hard = "var x: nat = 0; action grow() { x := x + 1; } invariant hard = x != 1000000007;";
+    let mut model = load(&source(&format!("{STUCK_CLIENT} {hard}")));
+    let properties = paramcheck_driver::select(&mut *model, &[]).properties;
+
+    // The work suffices for `deadlock`, and `hard` uses up the rest.
+    let budget = &Budget::unlimited().with_work(1_500);
+    let mut codes = Vec::new();
+    let events = &mut |event: CheckEvent<'_>| {
+        if let CheckEvent::Warning(warning) = event {
+            codes.push(warning.code.id);
+        }
+    };
+    let options = Options { shows_late_warnings: true, ..Options::default() };
+    paramcheck_driver::check(&*model, &properties, &Plan::default(), &options, budget, events).unwrap();
+    assert_eq!((codes, budget.work.left()), (vec!["W1110"], 0));
+}
+
 #[test]
 fn the_last_verdict_waits_for_a_warning_only_if_it_has_to_carry_it() {
     let idle_action = "component P { var on: bool = false; var done: bool = false; } system many P;
         action rest(p: P) { p.on := false; } action finish(p: P) when p.on { p.done := true; }
         invariant safe = forall p in P: !p.done;";
-    let stuck_client = "component Clock { states tick, tock; init tick; tick -> tock; tock -> tick; }
-        component Client { states idle, waiting; init idle; } var sent: bool = false; system Clock, many Client;
-        action ask(c: Client) when c.state == idle { c.state := waiting; }
-        action reply(c: Client) when c.state == waiting & !sent { sent := true; c.state := idle; }";
 
-    for (text, property, code) in [(idle_action, "safe", "W1104"), (stuck_client, "deadlock", "W1110")] {
+    for (text, property, code) in [(idle_action, "safe", "W1104"), (STUCK_CLIENT, "deadlock", "W1110")] {
         assert_eq!(order_of_events(text, property, false), [code, "verdict"]);
         assert_eq!(order_of_events(text, property, true), ["verdict", code]);
     }
