@@ -1,5 +1,7 @@
 //! Every method has a case that needs it. The note `lost-without` of a result lists values of `--skip`, and each gives a
 //! nightly test: without that method, the property must stay unknown, or take over three times the work.
+//!
+//! The only known case for `clauses/backward-long` is one of Cubicle's examples, so its test needs `PARAMCHECK_UPSTREAM`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

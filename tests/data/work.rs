@@ -104,7 +104,8 @@ fn update(case: &str, mut found: Figures) {
 /// Fails if a turn has done more than twice the work that it was granted. The proof as written is exempt, since
 /// inductive invariants must be proved however many there are.
 ///
-/// A case with a known `overrun` must have such a turn, and none may do more than that work.
+/// A case with a known `overrun` must have such a turn, and none may do more than that work. The cause is an operation that
+/// cannot pause: grounding a very large instance, one step of inference, or the search for one clause.
 pub(super) fn check_turns(case: &str, results: &[CheckResult], overrun: Option<u64>) {
     let mut has_overrun = false;
     for turn in results.iter().map(listed_attempts).flat_map(attempts::turns) {

@@ -38,6 +38,11 @@ impl InvariantKind {
     /// A trap: at least one.
     pub const TRAP: Self = Self::AtLeast(1);
     /// A mutex: exactly one place is marked.
+    ///
+    /// Few models need this kind. Every mutex is an at-most-one set, and it is also a trap unless some transition consumes
+    /// several of its places and produces none. Such a transition never fires, but the condition for a trap cannot use that fact.
+    /// The ring in `tests/cases/rewriting/strategy/colliding-tokens.rws` has such a transition. Without mutexes, only the clause
+    /// engine proves that ring free of deadlocks, with many times the work.
     pub const MUTEX: Self = Self::Exactly(1);
     /// An initially unmarked siphon: no place is ever marked.
     pub const SIPHON: Self = Self::AtMost(0);

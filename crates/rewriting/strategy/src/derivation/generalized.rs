@@ -4,7 +4,11 @@
 //! place of 500, they do. A proof for all values of the parameter covers 500 too. A counterexample with a capacity of 2
 //! proves nothing, but the user may want to know about it.
 //!
-//! This module only guesses the edits. The certificate checker applies them.
+//! Ranges have a similar problem. The theory has a case for each value of a range with up to 64 values, so one lemma about
+//! `0..40` becomes many. A larger range is split into a few intervals, which cannot relate two variables. With `nat`, neither
+//! happens.
+//!
+//! This module only guesses the edits, and omits any that would make the model invalid. The certificate checker applies them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -143,7 +147,7 @@ impl Generalized {
     }
 }
 
-/// Returns the generalization of the large ranges in which some step counts.
+/// Returns the generalization of the large ranges in which some step stores a computed number, or copies a variable.
 fn with_large_ranges(source: Source<'_>, protocol: &Protocol) -> Generalization {
     let mut names = BTreeSet::new();
     for body in protocol.bodies() {

@@ -277,6 +277,10 @@ impl<'p, 's> Search<'p, 's> {
     }
 
     /// Takes a turn, and looks for the reasons why claims are still open.
+    ///
+    /// Each turn updates the table of obligations. The final diagnosis comes in the last round, or once the prover is exhausted.
+    /// If a [preview is wanted](Self::is_preview_wanted), there is one in [`SECOND_DIAGNOSIS_ROUND`], and for an open deadlock
+    /// also in [`DEADLOCK_DIAGNOSIS_ROUND`]. A preview works on copies, so the search does not depend on whether it is shown.
     fn advance_and_diagnose(&mut self, draft: &mut Draft<'_>, turn: &Turn<'_>) -> Result<Searched, Bug> {
         let mut searched = self.prover.advance(turn.budget)?;
         let is_over = !self.prover.has_news();

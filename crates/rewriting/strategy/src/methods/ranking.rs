@@ -1,4 +1,8 @@
 //! Liveness by rankings and helpful actions, under the weakest fairness for which a proof is found.
+//!
+//! After a pause, the method repeats the conjecture that was interrupted. From the last default round on, a paused search skips
+//! the weaker fairness levels that remain, and uses the granted one. If it conjectures the same argument there, it resumes
+//! the interrupted search for the proof of that argument.
 
 pub mod diagnosis;
 mod discharge;

@@ -1,6 +1,7 @@
 //! Liveness by the recurrent sets of fair runs, under the weakest fairness that suffices.
 //!
 //! The instance of each recurrent set that the engine cannot refute is searched, since it may well have a lasso.
+//! After a pause, the method starts its current fairness level again.
 
 pub mod prover;
 

@@ -52,6 +52,9 @@ pub(crate) fn as_written<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's
 }
 
 /// Infers lemmas for the properties that are not inductive, and proves them together. It can pause after each lemma.
+///
+/// It first proves the laws over neighbors. Until Z3 is the last resort for some property, it infers lemmas only for the
+/// properties that themselves use arithmetic which the other provers lack.
 pub(crate) fn with_inference<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     let mut inferrer = Inferrer { problem, has_tried_laws: false, paused: None, finished: BTreeSet::new() };
     Box::new(move |due, draft, turn| {
@@ -186,6 +189,9 @@ impl<'s> Inferrer<'_, 's> {
 }
 
 /// Whether Z3 should work on a task in this turn.
+///
+/// A safety property that needs the solver's arithmetic is ready at once, and any other one as a last resort. In a model without
+/// arithmetic, Z3 does not even try if the failure of another prover suggests that a lemma is missing.
 fn is_ready(problem: &Problem<'_>, task: &Task<'_>, turn: &Turn<'_>) -> bool {
     let arithmetic = problem.arithmetic();
     let is_last_resort = is_last_resort_due(task, turn.round);

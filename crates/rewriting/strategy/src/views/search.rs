@@ -223,6 +223,7 @@ impl<'s> Problem<'s> {
     }
 
     /// Returns the instance that the user should check next: the first of those for deep bugs that no search has finished.
+    /// It prefers one with at least [`MAJORITY_COUNT`] components of each type whose number a step or an assumption reads.
     pub fn next_instance(&self, task: &Task<'_>) -> Option<RewritingTree> {
         let system = self.subject.architecture();
         let is_below = |tree: &RewritingTree, cleared: &RewritingTree| {
@@ -253,6 +254,9 @@ impl<'s> Problem<'s> {
     }
 
     /// Returns the smallest counterexample within reach, which may be the one that was `found`.
+    ///
+    /// After shrinking, exhaustive searches look for a smallest instance and a shortest run. Their work is in proportion to the
+    /// work that has found the counterexample.
     pub(crate) fn shrunk(
         &self,
         id: PropertyId,

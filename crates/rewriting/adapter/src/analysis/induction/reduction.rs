@@ -21,6 +21,8 @@ type Edit = Vec<(SlotId, i64)>;
 
 /// Returns a counterexample to `goal` with the same step as `found`, whose state is as close to an initial one as single edits
 /// get it. It satisfies those of the `invariants` that `found` satisfies.
+///
+/// Inferred lemmas cannot be evaluated here, so a state that was chosen to satisfy some is left as it is.
 pub(super) fn simplified(
     instance: &Instance<'_>,
     invariants: &[SafetyGoal<'_>],

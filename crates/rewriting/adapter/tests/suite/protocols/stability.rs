@@ -1,4 +1,4 @@
-//! No verdict for all sizes is lost by a harmless edit, or by checking one property alone. The benchmark `strategy`
+//! No verdict for all sizes is lost by a harmless edit, or by checking one property alone. The benchmark `edits`
 //! measures the time.
 
 use std::collections::BTreeMap;

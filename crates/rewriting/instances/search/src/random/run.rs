@@ -3,6 +3,9 @@
 //! The run has up to eight phases, each of which omits some kinds of steps. That is how a queue gets full: with equal chances
 //! for all steps, it would stay nearly empty. An omitted step is still taken if no other is enabled, so a run ends only
 //! where the model does.
+//!
+//! The last quarter of the run omits nothing, so that each component that can move is likely to. An invariant is tested after
+//! each step that changes one of its variables, or less often if the test is expensive.
 
 use paramcheck_base::limits::{Budget, Stop};
 use paramcheck_rewriting_protocol::property::Violation;

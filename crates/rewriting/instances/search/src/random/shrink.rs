@@ -2,6 +2,9 @@
 //!
 //! Each change is tried by taking the steps again on the reference semantics, and is kept if the run still violates the property.
 //! The work is limited, so the result need not be minimal.
+//!
+//! A smaller instance keeps the busiest components. If their steps do not violate the property there, the shrinker tries other
+//! steps of the same kinds, and then goes on at random.
 
 mod phases;
 mod steps;

@@ -2,6 +2,13 @@
 //!
 //! A pool of 32 matters only with more than 32 components, and a timeout of 1,000 only after as many steps. So the *scales* are
 //! 2 and the constants, rounded up to powers of 2. Each scale gets the same work, and determines the sizes and the length of its runs.
+//!
+//! | choice | range |
+//! | --- | --- |
+//! | sizes | for each type: 1 to 3 components, or 1 to 2.5 times the scale, or a number next to a constant |
+//! | shape | a random rewriting tree with about these sizes |
+//! | bounds | usually 1 to 16 times the greatest of the default bound, the constants and the size |
+//! | length | 8 × (components + scale), doubled up to six times |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;

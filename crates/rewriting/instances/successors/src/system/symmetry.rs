@@ -5,7 +5,7 @@
 //! its components and the array elements that they index, renames references, and renumbers opaque values. It need not
 //! preserve the initial states.
 //!
-//! The module [`canonical`] computes the representative of a state.
+//! The module [`canonical`] computes the representative of a state. A search is charged for that work, once for each successor.
 
 mod canonical;
 

@@ -1,4 +1,6 @@
 //! Runs an installed Z3 within limits, and counts its work. One process serves all scripts of a turn.
+//!
+//! The work counts the queries, their length, and the resources that Z3 reports for each. So it depends on no clock.
 
 use std::cell::{Cell, RefCell};
 use std::time::Duration;

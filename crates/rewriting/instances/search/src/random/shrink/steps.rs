@@ -1,7 +1,8 @@
 //! Drops the steps that a counterexample does not need, and orders the others so that they are easy to follow.
 //!
-//! This is delta debugging (Zeller and Hildebrandt, TSE 2002), after the large cuts that suggest themselves. A step that has
-//! become disabled is dropped too.
+//! It drops the steps after the first violation, cycles, all steps of one kind, ever shorter intervals, and all steps of one
+//! component. Dropping intervals is delta debugging (Zeller and Hildebrandt, TSE 2002). A step that has become disabled is
+//! dropped too.
 
 use std::cmp::Reverse;
 use std::collections::VecDeque;
