@@ -88,6 +88,9 @@ impl Task<'_> {
         };
         let mut in_time = BTreeSet::new();
         let mut deferred = Vec::new();
+        // The properties that have started and have no verdict. The progress line names the latest.
+        let mut running = Vec::new();
+        let name_of = |id: &PropertyId| driver::property(model, *id).ok().map(|property| &*property.name);
         let mut outcome = Ok(());
         let may_defer = |in_time: &BTreeSet<_>| !in_time.is_empty() && self.options.cluster.is_none();
         let checked = driver::check(model, properties, &plan, &options, budget, &mut |event| match event {
@@ -97,7 +100,8 @@ impl Task<'_> {
                 } else {
                     in_time.insert(id);
                 }
-                session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
+                running.push(id);
+                session.show_progress(name_of(&id));
             }
             CheckEvent::Interim(result) => progress::note(result),
             CheckEvent::Warning(warning) => session.diagnostic(warning, Some(&self.subject.source)),
@@ -117,6 +121,11 @@ impl Task<'_> {
                     if outcome.is_err() {
                         budget.switch.stop(Stop::Interrupted);
                     }
+                }
+
+                running.retain(|other| *other != id);
+                if let Some(latest) = running.last() {
+                    session.show_progress(name_of(latest));
                 }
             }
         });

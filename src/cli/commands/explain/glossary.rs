@@ -54,9 +54,9 @@ pub(in crate::cli) fn define(word: &str) -> Option<String> {
 }
 
 /// Returns the definitions of all terms in a phrase of a verdict, such as `recurrent sets, trap invariant`.
-/// Returns `None` if some part of the phrase is unknown, unless the phrase is the reason for an unknown result.
+/// Returns `None` if some part of the phrase is unknown, unless the phrase is a whole result or the reason for an unknown one.
 pub(super) fn define_phrase(phrase: &str) -> Option<String> {
-    let found = find_parts(phrase).unwrap_or_else(|| find_reasons(phrase));
+    let found = find_parts(phrase).or_else(|| find_in_result(phrase)).unwrap_or_else(|| find_reasons(phrase));
     let text = found.iter().unique_by(|entry| entry.term).map(Entry::text).join("\n");
     (!text.is_empty()).then_some(text)
 }
@@ -79,6 +79,25 @@ fn find_parts(phrase: &str) -> Option<Vec<Entry>> {
         for item in part.split(" and ").filter(|item| !stems(item).is_empty()) {
             found.push(find_printed(item)?);
         }
+    }
+    Some(found)
+}
+
+/// Looks up the parts of a line that begins with a verdict. It ignores those that name the property or the model's types.
+fn find_in_result(line: &str) -> Option<Vec<Entry>> {
+    let (verdict, rest) = line.trim().split_once(' ')?;
+    if !["proved", "violated", "unknown"].contains(&verdict) {
+        return None;
+    }
+
+    let mut found = vec![find(verdict)?];
+    for part in
+        rest.split(['(', ')', ';']).flat_map(|part| part.split(", ")).flat_map(|part| part.split(": "))
+    {
+        found.extend(find_parts(part).unwrap_or_default());
+    }
+    if verdict == "unknown" {
+        found.extend(find_reasons(rest));
     }
     Some(found)
 }
@@ -187,6 +206,10 @@ mod tests {
             ("3 instances, 1,024 states under partial symmetry reduction", "counted separately"),
             ("1 state up to symmetry, rechecked", "permutation"),
             ("exhaustive search", "one by one"),
+            ("proved    safe holds, for all sizes  (trap invariant, 5 ms)", "covers every instance"),
+            ("proved    safe holds, for all sizes  (trap invariant, 5 ms)", "trap: "),
+            ("unknown   safe, for all sizes: not proved  (2.1 s)", "no prover has found"),
+            ("any number of Client, unbounded nat", "infinitely many values"),
             ("decision diagram of 1.07e304 states, not rechecked", "symbolically"),
             ("inductive invariant of 1 clause", "ic3, "),
             ("composition of 3 components, 12 states", "minimizes"),
