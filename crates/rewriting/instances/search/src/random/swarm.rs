@@ -69,8 +69,6 @@ struct Scale {
     runs: usize,
     /// The number of its latest runs that have reached no new state.
     stale_runs: usize,
-    /// Whether its latest run has only gone in circles for its second half, so that a longer one would not help.
-    is_circling: bool,
 }
 
 impl Scale {
@@ -136,8 +134,7 @@ impl<'a> Swarm<'a> {
         Some(Swarm { family: Family::new(subject)?, scales, random, reached: None })
     }
 
-    /// Like [`Swarm::new`], for a search on which no verdict depends. Its runs stay short while they go in circles,
-    /// and it has enough of them once they reach no new state.
+    /// Like [`Swarm::new`], for a search on which no verdict depends. It has enough runs once they reach no new state.
     pub fn brief(subject: Subject<'a>) -> Option<Self> {
         Some(Swarm { reached: Some(FxHashSet::default()), ..Swarm::new(subject, 0)? })
     }
@@ -228,8 +225,7 @@ impl<'a> Swarm<'a> {
         let trail = &mut Trail::new(walker.draw_start().ok()??);
 
         // Each length is half as likely as the next shorter one, so all get the same work.
-        let most = if self.scales[&scale].is_circling { 0 } else { MAX_DOUBLINGS };
-        let doublings = self.random.number().trailing_zeros().min(most);
+        let doublings = self.random.number().trailing_zeros().min(MAX_DOUBLINGS);
         let length = (STEPS_PER_UNIT * (counts.iter().sum::<usize>() + scale)) << doublings;
         let extent = Extent {
             steps: length.min(MAX_VALUES / instance.slots.len().max(1)),
@@ -261,14 +257,8 @@ impl<'a> Swarm<'a> {
         if let Some(reached) = &mut self.reached {
             let known = reached.len();
             let instance_hash = FxBuildHasher.hash_one(net.tree());
-            let hashes = trail.state_hashes();
-            let (early, late) = hashes.split_at(hashes.len() / 2);
-            reached.extend(early.iter().map(|hash| hash ^ instance_hash));
-            let known_early = reached.len();
-            reached.extend(late.iter().map(|hash| hash ^ instance_hash));
-
+            reached.extend(trail.state_hashes().into_iter().map(|hash| hash ^ instance_hash));
             let scale = self.scales.get_mut(&scale).expect("the run has this scale");
-            scale.is_circling = reached.len() == known_early;
             scale.stale_runs = if reached.len() > known { 0 } else { scale.stale_runs + 1 };
         }
 
