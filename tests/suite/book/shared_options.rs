@@ -56,7 +56,7 @@ fn items(help: &str) -> Vec<String> {
 /// Returns the long name of the option with which `text` begins, such as `--quiet` for `  -q, --quiet`.
 fn option_name(text: &str) -> Option<&str> {
     let is_option = text.starts_with("  -") || text.starts_with("      --");
-    text.split_whitespace().find(|word| word.starts_with("--")).filter(|_| is_option)
+    if is_option { text.split_whitespace().find(|word| word.starts_with("--")) } else { None }
 }
 
 /// Removes the last item if it is the heading of a group, such as `Limits:`, without any option.

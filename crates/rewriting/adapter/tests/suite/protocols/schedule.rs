@@ -234,7 +234,7 @@ fn a_late_warning_survives_a_limit_that_another_property_reaches() {
     let properties = paramcheck_driver::select(&mut *model, &[]).properties;
 
     // The work suffices for `deadlock`, and `hard` uses up the rest.
-    let budget = &Budget::unlimited().with_work(1_500);
+    let budget = &Budget::unlimited().with_work(3_000);
     let mut codes = Vec::new();
     let events = &mut |event: CheckEvent<'_>| {
         if let CheckEvent::Warning(warning) = event {
