@@ -36,7 +36,7 @@ use crate::facts::{Draft, Fact, Facts};
 use crate::methods::is_last_resort_due;
 use crate::table::{Grouping, MethodId, Role};
 use crate::task::{Proof, Target};
-use crate::tuning::rounds::{FAULTY_ROUNDS, LAST_ROUND};
+use crate::tuning::rounds::FAULTY_ROUNDS;
 use crate::turn::Ending;
 use crate::views::Problem;
 
@@ -190,10 +190,6 @@ impl<'p, 's> Scheduler<'p, 's> {
         let demand = self.demand();
         let Some((problem, slot)) = self.next_slot(&demand) else { return Ok(false) };
 
-        if problem == ProblemId::MODEL {
-            self.free_finished(slot, &demand);
-        }
-
         let groups = self.groups(problem, slot, &demand);
         let node = &mut self.nodes[problem.0];
         node.facts.round = slot.round;
@@ -213,23 +209,6 @@ impl<'p, 's> Scheduler<'p, 's> {
             .progress
             .during_turn(shown.name(), self.facts().round, || self.take_turns(problem, slot, &groups))?;
         Ok(true)
-    }
-
-    /// Frees the provers that have had their last turns before this slot of the model. The rows that follow need the memory.
-    fn free_finished(&mut self, slot: Slot, demand: &Demand) {
-        if slot.round != LAST_ROUND || self.nodes[ProblemId::MODEL.0].problem.tuning.is_lifted() {
-            return;
-        }
-        for id in self.jobs.keys().copied().collect_vec() {
-            let row = self.outermost_route(id.problem).map_or(id.method, |route| route.job.method);
-            if row.row().role != Role::Search
-                && slot.comes_after(row)
-                && let Some(job) = self.jobs.get_mut(&id)
-            {
-                // Any other claim has stayed behind, and may still catch up.
-                demand.urgent_in(id.problem).for_each(|property| job.forget(property));
-            }
-        }
     }
 
     /// Returns the slot that is due. A derived problem takes all its turns before its parent goes on.

@@ -54,11 +54,6 @@ impl Slot {
         self.position < EARLY.len()
     }
 
-    /// Whether `method` has had its turn in the order of the table in this round.
-    pub(super) fn comes_after(self, method: MethodId) -> bool {
-        (EARLY.len()..self.position).any(|position| Slot { position, ..self }.method() == method)
-    }
-
     pub(super) fn method(self) -> MethodId {
         match self.position.checked_sub(EARLY.len()) {
             None => EARLY[self.position],
