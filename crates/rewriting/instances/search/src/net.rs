@@ -1,8 +1,8 @@
 //! Safety properties of one instance, decided on the Petri net of the trivial expansion.
 //!
-//! The net is an encoding of the same transition system as in [`safety`](super::safety). Which one is faster depends
-//! on the model: the net wins by far on the dining philosophers, but loses on `szymanski.rws` without a reduction. Every
-//! firing sequence is rechecked.
+//! The net is an encoding of the same transition system as in [`safety`](super::safety). It is the faster one: by far on
+//! the dining philosophers, and by less on a model with global guards, such as `szymanski.rws`. Every firing sequence is
+//! rechecked.
 
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
