@@ -36,4 +36,6 @@ mod suite {
     #[cfg(feature = "thorough")]
     mod replication;
     mod tidy;
+    #[cfg(feature = "thorough")]
+    mod turns;
 }

@@ -321,7 +321,7 @@ pub(super) struct EngineOptions {
     /// Use exactly these kinds of invariants, as in trap,mutex. By default, cheap kinds are tried first
     #[arg(long, value_name = "LIST", help_heading = ENGINE)]
     pub invariants: Option<String>,
-    /// Do not use these methods for all sizes, as in z3,probe. --verbose lists those that were tried
+    /// Do not use these methods or heuristics, as in z3,probe. --verbose lists those that were tried
     #[arg(long, value_name = "LIST", value_parser = values::parse_methods, help_heading = ENGINE)]
     skip: Option<String>,
 }

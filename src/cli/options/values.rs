@@ -144,7 +144,8 @@ pub(super) fn parse_engine(text: &str) -> Result<String, String> {
 
 /// Checks the names at once, since the methods themselves may never be asked for a result.
 pub(super) fn parse_methods(list: &str) -> Result<String, String> {
-    let known = paramcheck_rewriting_adapter::method_names();
+    let mut known = paramcheck_rewriting_adapter::method_names();
+    known.push(paramcheck_driver::BRIEF_NOVELTY_SWITCH.to_owned());
     match list.split(',').find(|name| !known.iter().any(|method| method == name)) {
         Some(name) => Err(format!("there is no method `{name}`; give some of {}", known.join(", "))),
         None => Ok(list.to_owned()),

@@ -24,6 +24,7 @@ use paramcheck_interface::{
     Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Reason, Status, Verdict,
 };
 use paramcheck_text::diagnostic::Diagnostic;
+pub use strategy::BRIEF_NOVELTY_SWITCH;
 use vacuity::VacuityTest;
 pub use vacuity::has_no_initial_step;
 

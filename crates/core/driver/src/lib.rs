@@ -31,8 +31,8 @@ mod walk;
 
 pub use certify::{Certification, certify};
 pub use check::{
-    ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, check_one, check_truth, check_with_defaults,
-    has_no_initial_step, share,
+    ALL_ENGINES, BRIEF_NOVELTY_SWITCH, CheckEvent, Order, Plan, check, check_all, check_one, check_truth,
+    check_with_defaults, has_no_initial_step, share,
 };
 pub use confirm::{Confirmed, Ending, Guided, Outline, RuntimeError, confirm};
 pub use declaration::Declaration;

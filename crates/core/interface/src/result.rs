@@ -45,6 +45,9 @@ pub struct CheckResult {
     /// Whether the verdict is unknown only because runtime errors have not been ruled out.
     #[serde(skip)]
     pub holds_unless_faulty: bool,
+    /// The number of steps that a breadth-first search has covered before its limit, if the engine reports that.
+    #[serde(skip)]
+    pub searched_depth: Option<usize>,
     /// The engine's internal result, such as a certificate. Only the language that produced it can downcast
     /// it.
     #[serde(skip)]
@@ -66,6 +69,7 @@ impl CheckResult {
             warnings: Vec::new(),
             transcript: String::new(),
             holds_unless_faulty: false,
+            searched_depth: None,
             evidence: None,
         }
     }

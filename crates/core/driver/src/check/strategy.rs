@@ -6,6 +6,7 @@
 //!
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample. A larger one is also searched by novelty, which gets much deeper.
+//! That has less to add if breadth-first search [gets deep](DEEP_SEARCH) by itself.
 //!
 //! Each property pays for every turn that fails on it, and the properties of one model usually need the same engine. So if
 //! there are [many](MANY_PROPERTIES), the first one takes the first turns alone. A symbolic engine that proves it goes on to
@@ -40,7 +41,7 @@ const TURNS: [Turn<Method>; 17] = [
     Turn::limited(Method::Diagrams, 1 << 19),
     Turn::limited(Method::Ic3, 1 << 21),
     Turn::limited(Method::Z3, 1),
-    Turn::limited(Method::Novelty, 100_000),
+    FIRST_NOVELTY,
     Turn::limited(Method::Explicit, 8_000_000),
     Turn::limited(Method::Diagrams, 1 << 22),
     Turn::limited(Method::Ic3, 1 << 24),
@@ -53,6 +54,18 @@ const TURNS: [Turn<Method>; 17] = [
     Turn::limited(Method::Diagrams, 1 << 27),
     Turn::limited(Method::Ic3, 1 << 28),
 ];
+
+/// The first search by novelty. It costs twice as much as the first turn of explicit search.
+const FIRST_NOVELTY: Turn<Method> = Turn::limited(Method::Novelty, 100_000);
+
+/// The replacement of [`FIRST_NOVELTY`] after a deep search. It suffices to follow a counter to a large value.
+const BRIEF_NOVELTY: Turn<Method> = Turn::limited(Method::Novelty, 10_000);
+
+/// The depth from which a breadth-first search has covered the scenarios of about 20 steps for which novelty needs its whole turn.
+const DEEP_SEARCH: usize = 30;
+
+/// The value of `--skip` that keeps [`FIRST_NOVELTY`] after a deep search.
+pub const BRIEF_NOVELTY_SWITCH: &str = "explicit/brief-novelty";
 
 /// The number of [`TURNS`] in which each built-in engine runs once.
 const FIRST_ROUND: usize = 4;
@@ -140,6 +153,11 @@ impl Task {
     /// Whether a limit has prevented nothing but the proof that there is no runtime error.
     fn awaits_faults(&self) -> bool {
         self.is_open() && matches!(&self.result, Some(Ok(result)) if result.holds_unless_faulty)
+    }
+
+    /// Whether a breadth-first search has covered all runs of [`DEEP_SEARCH`] steps.
+    fn is_searched_deeply(&self) -> bool {
+        matches!(&self.result, Some(Ok(result)) if result.searched_depth >= Some(DEEP_SEARCH))
     }
 
     fn verdict(&self) -> Verdict {
@@ -266,6 +284,7 @@ pub(super) fn decide(
             return Ok(ControlFlow::Continue(()));
         }
 
+        let turn = shortened(turn, &due, options);
         let found = take(turn, &ids(&due), report)?;
         if turn.method == Method::Diagrams {
             let open = due.iter().zip(&found).filter(|(task, _)| task.is_open());
@@ -288,6 +307,13 @@ pub(super) fn decide(
         })
     })?;
     Ok(tasks.into_iter().map(Task::finish).collect())
+}
+
+/// Returns the turn that the tasks which are `due` take in place of `turn`.
+fn shortened(turn: Turn<Method>, due: &[&mut Task], options: &Options<'_>) -> Turn<Method> {
+    let is_skipped = options.skip.is_some_and(|list| list.split(',').contains(&BRIEF_NOVELTY_SWITCH));
+    let is_deep = due.iter().all(|task| !task.is_open() || task.is_searched_deeply());
+    if turn == FIRST_NOVELTY && is_deep && !is_skipped { BRIEF_NOVELTY } else { turn }
 }
 
 /// Reports each verdict once.

@@ -152,6 +152,7 @@ impl FixedSizes<'_> {
         if result.verdict() == paramcheck_interface::Verdict::Proved || !totals.has_initial_state {
             result.warnings.extend(vacuous_instance(model, starts));
         }
+        result.searched_depth = query.gap.is_some().then_some(query.tally.depth);
         result.warnings.extend_from_slice(warnings);
         result.remarks.extend(self.unused_symmetry(goal));
         if self.options.cluster.is_some() && matches!(goal, Goal::Temporal(_)) {

@@ -160,6 +160,8 @@ pub struct Tally {
     pub is_partially_reduced: bool,
     /// Whether the states of some instance were not counted.
     pub is_incomplete: bool,
+    /// The distance of the last level in the last instance.
+    pub depth: usize,
 }
 
 impl Tally {
@@ -169,6 +171,7 @@ impl Tally {
         self.is_reduced |= !searched.families.is_empty();
         self.is_partially_reduced |= searched.is_partially_reduced;
         self.is_incomplete |= searched.incomplete.is_some();
+        self.depth = searched.depth;
     }
 }
 
