@@ -2,23 +2,17 @@
 
 use crate::read;
 
-const PAGES: [&str; 2] = ["docs/internals/performance.md", "docs/internals/strategy.md"];
+const PAGE: &str = "docs/internals/performance.md";
 const MARKER: &str = "<!-- cargo measure ";
 
 /// Returns the names of the tables that the book shows.
 pub(crate) fn names() -> Vec<String> {
-    let mut names = Vec::new();
-    for page in PAGES {
-        names.extend(read(page).lines().filter_map(name_in).map(str::to_owned));
-    }
-    names
+    read(PAGE).lines().filter_map(name_in).map(str::to_owned).collect()
 }
 
 /// Replaces a table, if the book shows it.
 pub(crate) fn update(name: &str, commit: &str, table: &str) {
-    for page in PAGES {
-        std::fs::write(page, replaced(&read(page), name, commit, table)).expect("the page is writable");
-    }
+    std::fs::write(PAGE, replaced(&read(PAGE), name, commit, table)).expect("the page is writable");
 }
 
 fn name_in(line: &str) -> Option<&str> {
