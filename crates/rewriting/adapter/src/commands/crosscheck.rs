@@ -6,13 +6,14 @@ mod firing;
 mod smt;
 
 use itertools::Itertools;
+use paramcheck_base::index::Idx;
 use paramcheck_base::limits::Budget;
 use paramcheck_driver::text::{qualified_verdict, with_bounds};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Options, Reason, SizeCount, Unknown, Validation,
     Verdict,
 };
-use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
 use paramcheck_rewriting_rules::bounds::Population;
 use paramcheck_rewriting_rules::system::System;
 use paramcheck_rewriting_search::encoded::search_limits;
@@ -290,9 +291,35 @@ fn may_rest_on_expansion(result: &CheckResult) -> bool {
     result.engines.len() > 1 || matches!(proof.map(Proof::innermost), Some(Proof::Invariant(_, Some(_))))
 }
 
+/// The violations of a property that the lemmas of its proof by sets do not exclude. They have an expansion of their own.
+struct BeyondLemmas {
+    name: String,
+    violation: Violation,
+}
+
+/// Returns `None` unless `result` has a proof by sets that assumes lemmas.
+fn beyond_lemmas(model: &RewritingModel, result: &CheckResult) -> Option<BeyondLemmas> {
+    let proof = Evidence::of(result)?.proof.as_ref()?;
+    let Proof::Invariant(proved, Some(_)) = proof.innermost() else { return None };
+    if proved.lemmas.is_empty() {
+        return None;
+    }
+
+    let violation_of = |name: &str| match &model.goals[model.find(name)?.index()] {
+        Goal::Safety(violation) => Some(violation),
+        Goal::Temporal(_) => None,
+    };
+    let mut remaining = violation_of(&result.property.name)?.clone();
+    for lemma in &proved.lemmas {
+        remaining = remaining.assuming(violation_of(&lemma.property)?, &model.protocol)?;
+    }
+    Some(BeyondLemmas { name: format!("{} with its lemmas", result.property.name), violation: remaining })
+}
+
 /// Validates the translations on which the properties of `results` can be proved.
 fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) -> Option<Validation> {
     let fairness = &granted(model.core.settings.fairness, &model.protocol.fairness);
+    let with_lemmas = results.iter().filter_map(|result| beyond_lemmas(model, result)).collect_vec();
     let mut properties =
         Properties { safety: Vec::new(), liveness: Vec::new(), monitored: Vec::new(), fairness };
     let mut on_trivial = Vec::new();
@@ -325,6 +352,9 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
                 }
             }
         }
+    }
+    for BeyondLemmas { name, violation } in &with_lemmas {
+        properties.safety.push(Safety::new(&model.protocol, name, violation.goal(), budget));
     }
 
     let has_export = match smt::validate(model, results, budget) {

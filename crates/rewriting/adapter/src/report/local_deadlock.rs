@@ -19,7 +19,7 @@ use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::diagnostic::Diagnostic;
 
-use super::proofs::needs_no_invariant;
+use super::proofs::{needs_no_invariant, rests_on_local_states};
 use crate::analysis::local_deadlock::{FinalHints, StuckComponent, Termination};
 use crate::model::words::{alternatives, listed};
 use crate::model::{RewritingModel, sizes};
@@ -126,10 +126,14 @@ pub(crate) fn refer_to_local_deadlock(
         "to see how a component gets stuck, run:"
     } else if is_trivial && is_named && model.find(LOCAL_DEADLOCK).is_some() {
         let exception = if termination::is_declared(&model.protocol) { " that is not final" } else { "" };
-        proved.remarks.push(format!(
-            "some step is enabled in every state{exception}, even in unreachable ones; that says nothing about \
-             single components"
-        ));
+        let states = if rests_on_local_states(proved) {
+            format!("every combination of reachable local states{exception}")
+        } else {
+            format!("every state{exception}, even in unreachable ones")
+        };
+        proved
+            .remarks
+            .push(format!("some step is enabled in {states}; that says nothing about single components"));
 
         command.extend(model.selected.iter().flat_map(|selected| selected.options(system)));
         "to check that none can be stuck, run:"

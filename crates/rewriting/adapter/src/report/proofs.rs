@@ -35,6 +35,9 @@ const BY_TYPES: &str = "by the types";
 /// The method of a proof that no state at all violates the property.
 pub(super) const NO_INVARIANT: &str = "no invariant needed";
 
+/// The method of a proof that no combination of the local states that steps can produce violates the property.
+const LOCAL_STATES: &str = "reachable local states";
+
 /// Returns the result for a proof for all sizes, and completes its `evidence`.
 pub(crate) fn result(
     model: &RewritingModel,
@@ -97,7 +100,7 @@ pub(crate) fn result(
         }
 
         task::Proof::Invariant(proved, expansion) => {
-            let method = by_invariant(proved);
+            let method = by_invariant(proved, expansion.as_deref());
             let mut details = invariant_details(proved);
             details.extend(expansion.as_ref().map(|expansion| words::expansion_size(&expansion.system)));
             evidence.explanation = match expansion {
@@ -229,13 +232,22 @@ fn is_ranking(proof: &AnyProof) -> bool {
     }
 }
 
-/// Whether a certificate alone shows that no state at all violates the safety property of `result`, reachable or not.
+/// Whether a certificate shows the safety property of `result` without relating the states of different components.
 pub(super) fn needs_no_invariant(result: &CheckResult) -> bool {
     let Status::Proved { proof: method } = &result.status else { return false };
     let proof = Evidence::of(result).and_then(|evidence| evidence.proof.as_ref());
     method.checked_by != CheckedBy::OtherVerifier
         && method.invariants.is_empty()
         && proof.is_some_and(assumes_nothing)
+}
+
+/// Whether the proof of `result` considers only the local states that steps can produce.
+pub(super) fn rests_on_local_states(result: &CheckResult) -> bool {
+    let proof = Evidence::of(result).and_then(|evidence| evidence.proof.as_ref());
+    match proof.map(task::Proof::innermost) {
+        Some(task::Proof::Invariant(_, Some(expansion))) => omits_local_states(expansion),
+        _ => false,
+    }
 }
 
 /// Whether `proof` has a certificate, and relies on neither lemmas nor counter equations.
@@ -264,15 +276,21 @@ fn with_lemmas(mut proof: Proof, lemmas: &[ProvedLemma]) -> Proof {
     proof
 }
 
-fn by_invariant(proved: &Proved) -> Proof {
+fn by_invariant(proved: &Proved, expansion: Option<&Expansion>) -> Proof {
     let has_clauses = proved.clauses.as_ref().is_some_and(|clauses| clauses.size > 0);
     let invariants = kind_names(&proved.invariants, has_clauses);
 
-    let proof = with_lemmas(with_invariants(invariants, NO_INVARIANT), &proved.lemmas);
+    let otherwise = if expansion.is_some_and(omits_local_states) { LOCAL_STATES } else { NO_INVARIANT };
+    let proof = with_lemmas(with_invariants(invariants, otherwise), &proved.lemmas);
     if proved.certificate.is_some() || proved.clauses.is_some() {
         return proof;
     }
     Proof { method: format!("{}, by MONA", proof.method), checked_by: CheckedBy::None, ..proof }
+}
+
+/// Whether an expansion may lack local states that the model's types allow.
+fn omits_local_states(expansion: &Expansion) -> bool {
+    expansion.valuations.is_some()
 }
 
 /// Describes a proof by recurrent sets, with the kinds of invariants that it uses.
