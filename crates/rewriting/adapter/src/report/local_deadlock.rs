@@ -19,11 +19,10 @@ use paramcheck_rewriting_rules::component::TypeId;
 use paramcheck_rewriting_unfolding::net::ComponentId;
 use paramcheck_text::diagnostic::Diagnostic;
 
-use super::proofs::{needs_no_invariant, rests_on_local_states};
+use super::proofs::needs_no_invariant;
 use crate::analysis::local_deadlock::{FinalHints, StuckComponent, Termination};
 use crate::model::words::{alternatives, listed};
 use crate::model::{RewritingModel, sizes};
-use crate::semantics::termination;
 
 /// Returns the remarks on what a proof leaves out, if `goal` is `local_deadlock`.
 pub(crate) fn limits(protocol: &Protocol, goal: &Goal) -> Vec<String> {
@@ -125,15 +124,8 @@ pub(crate) fn refer_to_local_deadlock(
         command.extend(sizes::options(system, &stuck.tree));
         "to see how a component gets stuck, run:"
     } else if is_trivial && is_named && model.find(LOCAL_DEADLOCK).is_some() {
-        let exception = if termination::is_declared(&model.protocol) { " that is not final" } else { "" };
-        let states = if rests_on_local_states(proved) {
-            format!("every combination of reachable local states{exception}")
-        } else {
-            format!("every state{exception}, even in unreachable ones")
-        };
-        proved
-            .remarks
-            .push(format!("some step is enabled in {states}; that says nothing about single components"));
+        let remark = "this proof is trivial, as when one step is always enabled, and says nothing about single components";
+        proved.remarks.push(remark.to_owned());
 
         command.extend(model.selected.iter().flat_map(|selected| selected.options(system)));
         "to check that none can be stuck, run:"

@@ -32,7 +32,7 @@ const MAX_AUTOMATA: usize = 8;
 /// The method of a proof of `fault` that needs no invariant.
 const BY_TYPES: &str = "by the types";
 
-/// The method of a proof that no state at all violates the property.
+/// The method of a proof that no state violates the property. It may use `init` for the variables that no step changes.
 pub(super) const NO_INVARIANT: &str = "no invariant needed";
 
 /// The method of a proof that no combination of the local states that steps can produce violates the property.
@@ -241,15 +241,6 @@ pub(super) fn needs_no_invariant(result: &CheckResult) -> bool {
         && proof.is_some_and(assumes_nothing)
 }
 
-/// Whether the proof of `result` considers only the local states that steps can produce.
-pub(super) fn rests_on_local_states(result: &CheckResult) -> bool {
-    let proof = Evidence::of(result).and_then(|evidence| evidence.proof.as_ref());
-    match proof.map(task::Proof::innermost) {
-        Some(task::Proof::Invariant(_, Some(expansion))) => omits_local_states(expansion),
-        _ => false,
-    }
-}
-
 /// Whether `proof` has a certificate, and relies on neither lemmas nor counter equations.
 fn assumes_nothing(proof: &task::Proof) -> bool {
     match proof {
@@ -280,17 +271,13 @@ fn by_invariant(proved: &Proved, expansion: Option<&Expansion>) -> Proof {
     let has_clauses = proved.clauses.as_ref().is_some_and(|clauses| clauses.size > 0);
     let invariants = kind_names(&proved.invariants, has_clauses);
 
-    let otherwise = if expansion.is_some_and(omits_local_states) { LOCAL_STATES } else { NO_INVARIANT };
+    let omits_local_states = expansion.is_some_and(|expansion| expansion.valuations.is_some());
+    let otherwise = if omits_local_states { LOCAL_STATES } else { NO_INVARIANT };
     let proof = with_lemmas(with_invariants(invariants, otherwise), &proved.lemmas);
     if proved.certificate.is_some() || proved.clauses.is_some() {
         return proof;
     }
     Proof { method: format!("{}, by MONA", proof.method), checked_by: CheckedBy::None, ..proof }
-}
-
-/// Whether an expansion may lack local states that the model's types allow.
-fn omits_local_states(expansion: &Expansion) -> bool {
-    expansion.valuations.is_some()
 }
 
 /// Describes a proof by recurrent sets, with the kinds of invariants that it uses.

@@ -25,13 +25,6 @@ use super::unfair::allows_port;
 use crate::model::words::listed;
 use crate::pictures::state_changes;
 
-/// Whether the model has a final state, or a `final when`.
-pub(crate) fn is_declared(protocol: &Protocol) -> bool {
-    let mut types =
-        protocol.architecture.types.enumerate().filter(|(id, _)| protocol.value_sort(*id).is_none());
-    protocol.termination.is_some() || types.any(|(_, ty)| ty.states.iter().any(|state| state.is_final))
-}
-
 /// Returns the components that are not in a final state. In a deadlock, these are stuck.
 pub(crate) fn not_final(instance: &Instance<'_>, state: &State) -> Vec<ComponentId> {
     let marking = instance.marking(state);
