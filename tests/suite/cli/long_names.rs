@@ -39,7 +39,7 @@ fn names_in_rewriting_systems_may_be_long() {
 const PROCESS_CALLS: [(&[&str], i32); 10] = [
     (&["emit", "--as", "triples"], 0),
     (&["draw", "--what", "triples", "--as", "dot"], 0),
-    (&["emit", "--as", "lts"], 0),
+    (&["emit", "--as", "lts", "--engine", "mcrl2"], 0),
     (&["emit", "--as", "c"], 0),
     (&["emit", "--as", "chc"], 0),
     (&["emit", "--as", "promela"], 0),

@@ -153,7 +153,7 @@ pub(crate) trait PremiseSource {
     /// Returns the reason why the default bounds may hide a step; `None` if they are proved not to.
     fn hidden_step(&mut self) -> Result<Option<Unknown>, Failure>;
 
-    /// Returns the properties that the user has asked for, so that a suggested command can select them again.
+    /// Returns the properties that a suggested command must select again. There are none if it checks them by default.
     fn requested(&self) -> &[PropertyId];
 }
 

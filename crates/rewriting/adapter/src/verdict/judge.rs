@@ -3,8 +3,9 @@
 //! If three properties are proved with `--size 4`, each proof needs `fault`, and the fact that the default bounds hide
 //! no step. The [`Judge`] runs each of these searches once, when the first proof asks for it.
 
+use paramcheck_base::index::Idx;
 use paramcheck_driver::schedule::Method;
-use paramcheck_interface::{Bug, CheckResult, Failure, PropertyId, Reason, Unknown, Verdict};
+use paramcheck_interface::{Bug, CheckResult, Failure, Inclusion, PropertyId, Reason, Unknown, Verdict};
 use paramcheck_rewriting_protocol::local_deadlock::LOCAL_DEADLOCK;
 use paramcheck_rewriting_protocol::lower::FAULT;
 
@@ -105,6 +106,12 @@ impl PremiseSource for Judge<'_> {
     }
 
     fn requested(&self) -> &[PropertyId] {
-        self.request.properties
+        // A turn may get only some of the default properties, and all turns should suggest the same command.
+        let Request { model, properties, options, .. } = self.request;
+        let is_default = |id: &PropertyId| {
+            let property = &model.properties[id.index()];
+            property.inclusion != Inclusion::OnRequest && model.request(property) == property.name
+        };
+        if !options.has_named_properties && properties.iter().all(is_default) { &[] } else { properties }
     }
 }

@@ -5,7 +5,7 @@
 //! result is *unknown*.
 
 use paramcheck_base::index::Idx;
-use paramcheck_interface::{Advice, CheckResult, Failure, Inclusion, PropertyId, Reason, Status, Unknown};
+use paramcheck_interface::{Advice, CheckResult, Failure, PropertyId, Reason, Status, Unknown};
 use paramcheck_rewriting_protocol::property::Goal;
 
 use super::{PremiseSource, id_of, withdrawn};
@@ -56,17 +56,12 @@ pub(super) fn without_bounds(
 /// Returns the options that select the `requested` properties.
 fn property_options(model: &RewritingModel, requested: &[PropertyId]) -> Vec<String> {
     let mut options = Vec::new();
-    let mut is_default = true;
     for (position, property) in model.properties.iter().enumerate() {
-        let is_selected = requested.contains(&PropertyId::new(position));
-        is_default &= is_selected == (property.inclusion != Inclusion::OnRequest);
-        if is_selected {
-            let request = model.request(property);
-            is_default &= request == property.name;
-            options.extend(["--property".to_owned(), request]);
+        if requested.contains(&PropertyId::new(position)) {
+            options.extend(["--property".to_owned(), model.request(property)]);
         }
     }
-    if is_default { Vec::new() } else { options }
+    options
 }
 
 /// Points out the default bounds in the `result` that bounded or random runs have no counterexample.
