@@ -27,6 +27,10 @@ use crate::safety::{self, Counterexample, Searched, Violation, no_system, not_bu
 use crate::subject::{Invalid, Subject};
 use crate::temporal::{Lasso, Refutation};
 
+/// The number of values in all initial states of an interned instance that is searched by novelty. These states are stored
+/// before the first step, and their work does not depend on their size. So the limit on work does not bound their memory.
+const MAX_INITIAL_VALUES: usize = 1 << 22;
+
 /// The values of `--reduction`.
 pub const REDUCTIONS: &[Choice] = &[
     Choice { name: "none", help: "visit every reachable state" },
@@ -342,7 +346,11 @@ impl<'a> Subject<'a> {
             Ok(instance) => instance,
             Err(reason) => return Ok(Err(not_built(reason))),
         };
-        match Interpreted::new(&instance, limits.max_states, limits.budget) {
+        let mut max_states = limits.max_states;
+        if !limits.is_breadth_first() {
+            max_states = max_states.min(MAX_INITIAL_VALUES / instance.slots.len().max(1));
+        }
+        match Interpreted::new(&instance, max_states, limits.budget) {
             Ok(system) => Ok(Ok(Encoded { net, encoding: Encoding::Interned(instance.into(), system) })),
             Err(reason) => limit_of(reason, &instance, limits).map(Err),
         }

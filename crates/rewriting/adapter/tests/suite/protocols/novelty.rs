@@ -1,5 +1,7 @@
 //! A search by novelty that ends has the states and the verdicts of breadth-first search, however often it is interrupted.
 
+use std::collections::BTreeMap;
+
 use itertools::Itertools;
 use paramcheck_base::limits::Budget;
 use paramcheck_checker::Status;
@@ -7,9 +9,11 @@ use paramcheck_explicit::novelty::NoveltySearch;
 use paramcheck_explicit::result::{Limits, Traversal};
 use paramcheck_interface::Reason;
 use paramcheck_rewriting_protocol::instance::{Instance, Representation, signature};
+use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::build::truth;
 use paramcheck_rewriting_protocol::property::Violation;
 use paramcheck_rewriting_search::safety::{Found, Searched, search};
+use paramcheck_rewriting_search::subject::Subject;
 use paramcheck_rewriting_search::system::Searchable;
 use paramcheck_rewriting_successors::interpreted::Interpreted;
 use paramcheck_rewriting_successors::nets::system::search::Reduction;
@@ -109,4 +113,23 @@ fn a_search_by_novelty_that_ends_has_the_states_of_breadth_first_search() {
         }
     }
     assert_enough!(interrupted.iter().all(|count| *count >= 10), "{interrupted:?}");
+}
+
+#[test]
+fn a_search_by_novelty_gives_up_on_many_large_initial_states() {
+    // The set makes the instance interned. It has a million initial states, which would fill almost a gigabyte.
+    let text = "component P { var x: bool = false; } system many P;
+        var free[0..19]: bool = any; var fixed[0..99]: bool = false; var seen: set of nat = {};
+        action see(p: P, n: nat) when n < 3 & free[0] & fixed[0] { seen += n; p.x := true; }";
+    let protocol = &lower::load(text).protocol.unwrap();
+    let ideal_errors = &BTreeMap::new();
+    let subject =
+        Subject { protocol, trivial: None, properties: &[], goals: &[], ideal_errors, fairness: None };
+    let tree = (1..=4).find_map(|size| trees(&protocol.architecture, size).next()).unwrap();
+    let net = &unfold(&protocol.architecture, &tree);
+
+    let budget = &Budget::unlimited();
+    let limits = &Limits { traversal: Traversal::Novelty { seed: 0 }, ..Limits::new(budget) };
+    let limit = subject.intern(net, limits).unwrap().err();
+    assert_eq!(limit.map(|why| why.reason), Some(Reason::StateLimit));
 }
