@@ -58,10 +58,11 @@ const TURNS: [Turn<Method>; 17] = [
 /// The first search by novelty. It costs twice as much as the first turn of explicit search.
 const FIRST_NOVELTY: Turn<Method> = Turn::limited(Method::Novelty, 100_000);
 
-/// The replacement of [`FIRST_NOVELTY`] after a deep search. It suffices to follow a counter to a large value.
+/// The replacement of [`FIRST_NOVELTY`] after a deep search. A bug that it misses is left to the later turns.
 const BRIEF_NOVELTY: Turn<Method> = Turn::limited(Method::Novelty, 10_000);
 
-/// The depth from which a breadth-first search has covered the scenarios of about 20 steps for which novelty needs its whole turn.
+/// The depth from which a breadth-first search counts as deep. Novelty needs its whole turn for scenarios of about 20 steps,
+/// and such a search has covered them, unless they follow a long setup.
 const DEEP_SEARCH: usize = 30;
 
 /// The value of `--skip` that keeps [`FIRST_NOVELTY`] after a deep search.
