@@ -75,7 +75,10 @@ impl<'a> Builder<'a> {
                 }
                 _ => continue,
             };
-            let help = "a shape generates all the rules, so remove one of the two";
+            let help = match item {
+                Item::Shape(_) => "list all parts in one shape, as in `system many Client, many Server;`",
+                _ => "a shape generates all the rules, so remove one of the two",
+            };
             return Err(invalid(message, span, help).label(shape.span, "the shape is declared here"));
         }
 
