@@ -106,7 +106,7 @@ fn never_started(instance: &Instance<'_>, id: ComponentId, declaration: &str) ->
 }
 
 /// Points from a proof of `deadlock` to `local_deadlock`: with a warning if a component is `stuck`, and otherwise with a
-/// note if the proof needs no invariant and `is_named`.
+/// note if the proof has inferred no invariant and `is_named`.
 pub(crate) fn refer_to_local_deadlock(
     model: &RewritingModel,
     proved: &mut CheckResult,
@@ -124,7 +124,8 @@ pub(crate) fn refer_to_local_deadlock(
         command.extend(sizes::options(system, &stuck.tree));
         "to see how a component gets stuck, run:"
     } else if is_trivial && is_named && model.find(LOCAL_DEADLOCK).is_some() {
-        let remark = "this proof needs no invariant, as when one step is always enabled, and says nothing about single components";
+        let remark =
+            "this proof shows only that the whole system is never stuck, not that each component can move";
         proved.remarks.push(remark.to_owned());
 
         command.extend(model.selected.iter().flat_map(|selected| selected.options(system)));
