@@ -27,6 +27,9 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 /// The number of random states of each instance.
 const STATES: usize = 60;
 
+/// The seed of a model with an invariant that is found to be false only after the proof of another cell has assumed it.
+const LATE_VIOLATION: u64 = 2_701_100_673;
+
 /// The result for all properties of a protocol. The positions are those of the properties.
 struct Table {
     rows: Vec<Row>,
@@ -106,7 +109,7 @@ fn any_state(interpreter: &Interpreter<'_>, random: &mut Random) -> Option<State
 #[test]
 fn the_cells_of_random_models_agree_with_the_reference_semantics() {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for seed in seeds(120, 1_000) {
+    for seed in [LATE_VIOLATION].into_iter().chain(seeds(120, 1_000)) {
         let (text, protocol) = protocol(seed, Fragment::Finite);
         let _context = Context(seed, &text);
         let Some(Table { rows, violated }) = table(&protocol, 1) else { continue };

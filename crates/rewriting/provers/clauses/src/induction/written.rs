@@ -248,6 +248,8 @@ impl Written {
             && let Some((task, level)) = self.next_unseen(search, endings)
         {
             filled = self.work_on(search, endings, task, level, None).map(drop);
+            // The attempt may have found an initial state that violates a row, which other cells have assumed.
+            self.catch_up(search, endings);
         }
 
         for claim in dropped {
