@@ -25,8 +25,9 @@ use crate::work::{SAMPLES, metered, translating};
 /// The number of times that the provers may start again with more lemmas from Z3.
 const MAX_VERSIONS: usize = 3;
 
-/// The number of components of each type up to which the provers sample instances.
-const MAX_SAMPLED_COUNT: usize = 3;
+/// The number of components of each type in the instances that give the provers their most useful samples. Without these
+/// instances, as with `assume #Node >= 3`, the proofs of `lamport-mutex.rws` and `card-payment.rws` run out of work.
+const MAX_SAMPLED_COUNT: usize = 2;
 
 /// Ends a turn by reporting its `derivations`.
 fn report(
